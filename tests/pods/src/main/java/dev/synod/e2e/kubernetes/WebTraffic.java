@@ -66,7 +66,21 @@ public final class WebTraffic implements AutoCloseable {
             logs.add(log);
             Thread.ofPlatform().daemon().start(() -> read(pod.getMetadata().getName(), log));
         }
-        for (boolean keeps : List.of(true, false)) {
+        start(service, List.of(true, false));
+    }
+
+    /**
+     * Calls any nginx that answers with a line, and reads no logs.
+     *
+     * @param withPool whether the second client runs too
+     */
+    public WebTraffic(String service, boolean withPool) {
+        this.state = () -> service;
+        start(service, withPool ? List.of(true, false) : List.of(false));
+    }
+
+    private void start(String service, List<Boolean> clients) {
+        for (boolean keeps : clients) {
             Thread.ofPlatform().daemon().start(() -> call(service, keeps));
         }
     }
@@ -190,8 +204,7 @@ public final class WebTraffic implements AutoCloseable {
      * @return for each handover, the time between the last answer of one and the first of the other
      */
     public List<Duration> judge() {
-        long from = System.nanoTime();
-        await("more answers", () -> answers.stream().filter(it -> it.sentNanos() > from).count() > 20);
+        awaitAnswers();
         List<String> leaders = leaders();
         List<Duration> gaps = new ArrayList<>();
         for (int i = 1; i < leaders.size(); i++) {
@@ -206,6 +219,13 @@ public final class WebTraffic implements AutoCloseable {
         }
         assertThat(gaps).as("handovers").isNotEmpty();
         return gaps;
+    }
+
+    /** Waits until new requests are answered, and returns the number of all answers. */
+    public int awaitAnswers() {
+        long from = System.nanoTime();
+        await("more answers", () -> answers.stream().filter(it -> it.sentNanos() > from).count() > 20);
+        return answers.size();
     }
 
     /** The requests that have failed. */
