@@ -32,9 +32,11 @@ groups:
           or max by (namespace, synod_dev_cluster, client, state) (
             synod_jobs > 0 unless synod_jobs <= count without (job_namespace, job_name) (synod_job_state))
       - alert: SynodNoOperator
-        expr: absent(coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1)
+        expr: |-
+          label_replace(absent(coordination_operator_active{namespace="synod-system", pod=~"synod-operator.+"} == 1),
+            "namespace", "synod-system", "", "")
         for: 2m
-        labels: {severity: critical, namespace: "synod-system"}
+        labels: {severity: critical}
         annotations:
           summary: "No pod of {{ $labels.namespace }}/synod-operator is active. New pods with an agent may be refused, and the leader's label does not move."
           runbook_url: docs/operate/alerts.md#synodnooperator
