@@ -4,11 +4,12 @@
 #   docker build --target operator --tag synod/operator:0.7.0-SNAPSHOT .
 #   docker build --target release --output target/release .
 #
-# docs/internals/image.md describes the arguments.
+# For nodes with another processor, add --platform linux/amd64 or linux/arm64. docs/internals/image.md describes that,
+# and the arguments.
 ARG BASE=debian:13-slim
 
 # ./quickstart and ./test --quick run in this stage if the host has no JDK 25 (.mvn/container.sh).
-FROM ${BASE} AS tools
+FROM --platform=${BUILDPLATFORM} ${BASE} AS tools
 RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade --yes \
     && mkdir -p /usr/share/man/man1 \
     && apt-get install --yes --no-install-recommends ca-certificates openjdk-25-jdk-headless maven procps tini tzdata \
@@ -16,15 +17,45 @@ RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade -
     && apt-get clean && rm -rf /var/lib/apt/lists/*
 ENV LANG=C.UTF-8
 
-# The scripts build both images as archives. The final stages only copy their layers.
-FROM tools AS archives
+# The jars are the same for every processor.
+FROM tools AS jars
 WORKDIR /synod
 COPY . .
+ENV MAVEN_OPTS=-Dmaven.repo.local=/downloads/maven
+RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
+    sidecar/image/build --only jars && operator/image/build --only jars
+
+FROM jars AS native
+RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
+    sidecar/image/build --only layers && operator/image/build --only layers
+
+# Only this stage runs in an emulator, for the runtime, its libraries and two programs in C. The training of the AOT
+# caches runs a whole cluster, for which an emulator is too slow.
+FROM ${BASE} AS emulated
+RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade --yes \
+    && mkdir -p /usr/share/man/man1 \
+    && apt-get install --yes --no-install-recommends ca-certificates openjdk-25-jdk-headless tzdata gcc libc6-dev \
+    && apt-get clean && rm -rf /var/lib/apt/lists/*
+WORKDIR /synod
+COPY --from=jars /synod .
+RUN export JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC" \
+    && sidecar/image/build --only layers --no-train && operator/image/build --only layers
+
+FROM jars AS foreign
+COPY --from=emulated /synod/sidecar/image/target/layers sidecar/image/target/layers
+COPY --from=emulated /synod/operator/image/target/layers operator/image/target/layers
+
+FROM native AS amd64-for-amd64
+FROM native AS arm64-for-arm64
+FROM foreign AS amd64-for-arm64
+FROM foreign AS arm64-for-amd64
+
+# The scripts pack both images as archives. The final stages only copy their layers, of which one has the caches.
+FROM ${BUILDARCH}-for-${TARGETARCH} AS archives
 ARG SYNOD_COMMIT=unknown
 RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
-    export MAVEN_OPTS=-Dmaven.repo.local=/downloads/maven \
-    && sidecar/image/build --images && operator/image/build \
-    && sidecar/image/unpack sidecar/image/target/images/*.tar /layers/sidecar \
+    sidecar/image/build --only archive && operator/image/build --only archive \
+    && sidecar/image/unpack sidecar/image/target/images/*.tar /layers/sidecar && mkdir -p /layers/sidecar/6 \
     && sidecar/image/unpack operator/image/target/images/*.tar /layers/operator
 
 FROM tools AS release-build

@@ -4,6 +4,7 @@
 #
 #   self      its name in messages             tree      the repository
 #   target    the folder to build in           modules   the modules of the runtime
+#   only      the step of --only, or empty     built     not empty with --built
 
 # shellcheck disable=SC2154 # self, tree, target, modules, SYNOD_JDK come from the caller
 parts=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
@@ -16,13 +17,17 @@ fail() {
     exit 1
 }
 
+# Whether this build includes the step $1.
+does() { [[ ${only:-$1} == "$1" && ($1 != jars || -z $built) ]]; }
+
 # Checks that this machine can build the folder distribution, and if $1 is not empty, also images.
 check_machine() {
+    [[ ${only:-jars} =~ ^(jars|layers|archive)$ ]] || fail "--only is '$only'; use jars, layers or archive"
     if [[ $(uname -s) != Linux ]] || { [[ -n $1 ]] && ! builds_images; }; then
         fail "this needs Linux, and for images Debian or Ubuntu with the package ca-certificates. On other systems,
 use Docker or Podman; the commands are at the top of the Dockerfile"
     fi
-    find_jdk && needs_maven && needs flock=util-linux find=findutils cmp=diffutils tar gzip || exit 1
+    find_jdk && { [[ ${only:-} == layers ]] || needs_maven; } && needs flock=util-linux find=findutils cmp=diffutils tar gzip || exit 1
     [[ -x $SYNOD_JDK/bin/jlink ]] || fail "'$SYNOD_JDK' has no bin/jlink; set SYNOD_JDK to a complete JDK"
 }
 
@@ -173,6 +178,7 @@ stage_file() {
 stage_runtime() {
     local layers=$1 runtime=$2 file loader offset own_loader=/opt/synod/lib/ld.so
     mkdir -p "$layers"/{base/tmp,runtime}
+    dpkg --print-architecture >"$layers/architecture"
     cp -R "$parts/oci/rootfs/." "$layers/base/"
     cp -R "$runtime" "$layers/runtime/runtime"
     rm "$layers/runtime/runtime/lib/jspawnhelper"
@@ -191,17 +197,29 @@ stage_runtime() {
     stage_package "$layers" ca-certificates
 }
 
-# Packs the folder $target/layers as the image of program $1 into the tar $2, with the ports $3 and the title $4. Other
+# Packs the folder $target/layers as the image of program $1 into the tar $2, with the ports $3. Other
 # arguments go to Jib.
 pack_image() {
-    local program=$1 tar=$2 ports=$3 title=$4
-    shift 4
+    local program=$1 tar=$2 ports=$3
+    shift 3
     mkdir -p "$parts/oci/target/classes" # empty: Jib needs this folder
     # The full name of the plugin, because with its prefix, Maven does not report that it is missing only in offline
     # mode.
     maven_twice -f "$parts/oci/pom.xml" com.google.cloud.tools:jib-maven-plugin:buildTar -Djib.console=plain \
         -Djib.useOnlyProjectCache=true -Djib.baseImageCache="$target/jib" -Djib.applicationCache="$target/jib" \
-        "-Djib.container.ports=$ports" "-Dsynod.program=$program" "-Dsynod.title=$title" \
-        "-Dsynod.layers=$target/layers" "-Dsynod.tar=$tar" "-Dsynod.architecture=$(dpkg --print-architecture)" \
+        "-Djib.container.ports=$ports" "-Dsynod.program=$program" "-Dsynod.title=Synod $program" \
+        "-Dsynod.layers=$target/layers" "-Dsynod.tar=$tar" "-Dsynod.architecture=$(<"$target/layers/architecture")" \
         "-Dsynod.commit=$(git -C "$tree" rev-parse HEAD 2>/dev/null || echo "${SYNOD_COMMIT:-unknown}")" "$@"
+}
+
+# build_archive PROGRAM PORTS JIB-ARGUMENT...: writes the image to $target/images.
+build_archive() {
+    local version tar
+    version=$(basename "$target"/layers/synod/opt/synod/lib/synod-spec-*.jar .jar)
+    version=${version#synod-spec-}
+    tar=$target/images/$1-$version.tar
+    mkdir -p "$target/images"
+    step "packing the image" image pack_image "$1" "$tar" "${@:2}"
+    echo "synod/$1:$version, $(mebibytes "$(stat -c %s "$tar")") compressed, digest $(<"$tar.digest")"
+    echo "$tar"
 }
