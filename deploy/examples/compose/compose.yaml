@@ -14,7 +14,8 @@ x-replica: &replica
   command: [job, run, count, --schedule, "@every 5s", --timeout, 2m, --, synodctl, demo, --rounds, "1"]
   # As in a pod, the application finds Synod at 127.0.0.1.
   network_mode: service:synod
-  depends_on: [synod]
+  # After a restart, that container has a new network.
+  depends_on: {synod: {condition: service_started, restart: true}}
 
 services:
   synod:
