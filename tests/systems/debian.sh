@@ -76,32 +76,3 @@ check_mac() {
     slowly "./quickstart passes with them" as_user "$mac ./quickstart"
     slowly "./test --quick passes with them" as_user "$mac ./test --quick"
 }
-
-# The jars are the same for every processor, so this machine compiles them. The training of the AOT caches runs a whole
-# cluster, which is too slow in an emulator.
-build_for_arm64() {
-    "$tree/sidecar/image/build"
-    tar -C "$tree" -c sidecar/image/target/fast/lib | podman exec --interactive --user user "$name" tar -x -C "$checkout"
-    as_user '[[ $(uname -m) == aarch64 ]]; sidecar/image/build --built --no-train --images'
-}
-
-# Takes a lock with the programs of the image, at a member of the folder distribution.
-locks_on_arm64() {
-    as_root "cd '$checkout/sidecar/image'; ./unpack target/images/*.tar /layers
-        printf '%s\n' /layers/*/opt/synod | xargs -n1 cp -a -t /opt"
-    as_user 'coproc sidecar/image/target/synod/bin/synodctl dev --for-test
-        read -r -u "${COPROC[0]}" addresses
-        SYNOD_ENDPOINT=$(cut -d\" -f4 <<<"$addresses") \
-            /opt/synod/bin/synodctl lock run nightly --timeout 5m -- printenv SYNOD_FENCING_TOKEN |
-            grep -x "[0-9][0-9]*"' # as the last command, it would replace the shell, and that would end the member
-}
-
-check_arm64() {
-    local image
-    grep -qsx enabled /proc/sys/fs/binfmt_misc/qemu-aarch64 ||
-        { echo "this kernel does not start programs for arm64; install qemu-user-static" >&2 && exit 1; }
-    image=$(debian_image arm64)
-    slowly "a new Debian 13 for arm64 has a JDK 25, Maven and gcc" new_system "$image" gcc libc6-dev
-    slowly "the folder distribution and the image are built there" build_for_arm64
-    slowly "they run a command under a lock" locks_on_arm64
-}

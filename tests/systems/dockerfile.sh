@@ -89,7 +89,7 @@ copies_synodctl() {
 }
 
 takes_a_lock() {
-    podman run --rm -i --network none --entrypoint synodctl "$@" dev --quiet -f - -- \
+    "${engine:-podman}" run --rm -i --pull=never --network none --entrypoint synodctl "$@" dev --quiet -f - -- \
         synodctl lock run test --timeout 2m -- synodctl --version <"$source/deploy/examples/minimal.yaml" |
         grep -Fx "synodctl $version"
 }
