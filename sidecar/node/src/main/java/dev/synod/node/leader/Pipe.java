@@ -290,7 +290,7 @@ final class Pipe implements GateLoop.Ready {
             while (failed.hasRefusedWrite && reads(failed) && failed.end.unreadBytes() > 0) {
                 forward(failed);
             }
-            if (conversation.hasLastAnswer() && client.unsent == null) {
+            if (conversation.hasLastAnswer() && client.unsent == null && client.end.sendBuffer.shrink()) {
                 server.end.reset();
                 leaveServer(Conversation.Step.CLOSE);
                 return;
