@@ -30,6 +30,6 @@ node_tools() {
 go_tool() {
     local name=${1##*/}
     local program=$clients/target/go-tools/$name/${name%@*}
-    [[ -x $program ]] || GOBIN=${program%/*} GOFLAGS=-trimpath CGO_ENABLED=0 go install "$1" || return
+    [[ -x $program ]] || GOBIN=${program%/*} GOFLAGS="${GOFLAGS:-} -trimpath" CGO_ENABLED=0 go install "$1" || return
     echo "$program"
 }

@@ -225,7 +225,7 @@ build_program() {
     [[ -t 2 ]] || say "$text"
     (
         cd "$kubernetes/programs/$folder" || exit
-        CGO_ENABLED=0 GOFLAGS="-mod=readonly -buildvcs=false" \
+        CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} -mod=readonly -buildvcs=false" \
             exec go build -ldflags "$(linker_flags "$folder")" -o "$file.new" "$package"
     ) >"$log" 2>&1 9>&- &
     child=$!
