@@ -159,7 +159,8 @@ pushes_as_in_the_manual() {
         kubectl() { printf 'arm64 amd64 arm64'; }
         helm() { "$SYNOD_TOOL" template "${@:2}" --kube-version 1.34.0 >"$work/installed"; }
     }
-    eval "$(sed -n '/^prefix=/,/^```/p' docs/operate/install.md | sed "\$d; s|^prefix=[^ ]*|prefix=$registry/synod-|")"
+    eval "$(sed -n '/^registry=/,/^```/p' docs/operate/install.md |
+        sed "\$d; s|^registry=.* tag=|prefix=synod- tag=|")"
     grep -F "$registry/synod-operator:$1" "$work/installed"
     grep -F "$registry/synod-sidecar:$1" "$work/installed"
     grep "^COPY --from=.*sidecar:$1 " README.md
