@@ -51,7 +51,8 @@ FROM foreign AS amd64-for-arm64
 FROM foreign AS arm64-for-amd64
 
 # The scripts pack both images as archives. The final stages only copy their layers, of which one has the caches.
-FROM ${BUILDARCH}-for-${TARGETARCH} AS archives
+# Podman 4.3 does not set these variables, so it always takes the stage "native".
+FROM ${BUILDARCH:-amd64}-for-${TARGETARCH:-amd64} AS archives
 ARG SYNOD_COMMIT=unknown
 RUN --mount=type=cache,id=synod-downloads,target=/downloads,sharing=locked \
     sidecar/image/build --only archive && operator/image/build --only archive \
