@@ -136,6 +136,7 @@ notices_a_failed_load() {
 }
 
 check_docker() {
+    # shellcheck disable=SC2034 # takes_a_lock reads it
     local engine=docker
     unpack_source
     start_docker
@@ -176,6 +177,16 @@ has_both_architectures() {
     done
 }
 
+# With one member and no agent, because each emulated JVM needs most of a minute to start. The default processor of QEMU
+# authenticates pointers, which takes several times as long.
+serves_a_lock() {
+    sed 's/replicas: 3/replicas: 1/' "$source/deploy/examples/minimal.yaml" >"$work/one.yaml"
+    trap 'docker logs "$name"; docker rm --force --volumes "$name"' EXIT
+    docker run --detach --name "$name" --pull=never --env QEMU_CPU=cortex-a72 --network none --entrypoint synodctl \
+        --volume "$work/one.yaml:/one.yaml:ro" "$1" dev -f /one.yaml
+    docker exec "$name" synodctl lock run test --timeout 10m -- /opt/synod/runtime/bin/java -version
+}
+
 # The operator is ready only when it has read its objects from an API server.
 starts_the_operator() {
     trap 'docker logs "$name"; docker rm --force "$name"' EXIT
@@ -191,8 +202,7 @@ starts_the_operator() {
 }
 
 check_arm64() {
-    # shellcheck disable=SC2034 # takes_a_lock reads it
-    local engine=docker tag=${version%-SNAPSHOT}
+    local tag=${version%-SNAPSHOT}
     grep -qsx enabled /proc/sys/fs/binfmt_misc/qemu-aarch64 ||
         { echo "this kernel does not start programs for arm64; install qemu-user-static" >&2 && exit 1; }
     . "$tree/.mvn/find-tools.sh"
@@ -203,7 +213,7 @@ check_arm64() {
     slowly "the lines of the manual push both images with flat names, for the chart" pushes_as_in_the_manual "$tag"
     it "the sidecar runs on both processors" has_both_architectures "$registry/synod-sidecar:$tag"
     it "so does the operator" has_both_architectures "$registry/synod-operator:$tag"
-    slowly "the sidecar for arm64 serves a lock" takes_a_lock "$registry/synod-sidecar:$tag"
+    slowly "the sidecar for arm64 serves a lock" serves_a_lock "$registry/synod-sidecar:$tag"
     slowly "the operator for arm64 becomes ready" starts_the_operator "$registry/synod-operator:$tag"
     stop_docker
 }
