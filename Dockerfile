@@ -38,7 +38,9 @@ RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade -
     && apt-get clean && rm -rf /var/lib/apt/lists/*
 WORKDIR /synod
 COPY --from=jars /synod .
+# The default arm64 processor of QEMU authenticates pointers, which makes a JVM several times slower.
 RUN export JAVA_TOOL_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC" \
+    && if [ "$(uname -m)" = aarch64 ]; then export QEMU_CPU=cortex-a72; fi \
     && sidecar/image/build --only layers --no-train && operator/image/build --only layers
 
 FROM jars AS foreign

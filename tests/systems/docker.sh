@@ -177,8 +177,8 @@ has_both_architectures() {
     done
 }
 
-# With one member and no agent, because each emulated JVM needs most of a minute to start. The default processor of QEMU
-# authenticates pointers, which takes several times as long.
+# With one member and no agent, because each emulated JVM needs most of a minute to start. The Dockerfile explains
+# QEMU_CPU.
 serves_a_lock() {
     sed 's/replicas: 3/replicas: 1/' "$source/deploy/examples/minimal.yaml" >"$work/one.yaml"
     trap 'docker logs "$name"; docker rm --force --volumes "$name"' EXIT
@@ -195,7 +195,8 @@ starts_the_operator() {
         . "$1/.mvn/find-tools.sh" && find_context
         for file in "$1"/crds/*-v1.yml; do "$kubectl" apply --server-side -f "$file"; done
         "$kubectl" config view --flatten >"$2" && chmod 644 "$2"
-        docker run --detach --name "$3" --network host --volume "$2:/kubeconfig:ro" --env KUBECONFIG=/kubeconfig \
+        docker run --detach --name "$3" --network host --env QEMU_CPU=cortex-a72 \
+            --volume "$2:/kubeconfig:ro" --env KUBECONFIG=/kubeconfig \
             --env SYNOD_OPERATOR_SIDECAR_IMAGE=synod/sidecar --env SYNOD_OPERATOR_LISTEN=127.0.0.1:7498 "$4"
         eventually curl -fsS 127.0.0.1:7498/healthz/ready' \
         operator "$tree" "$work/kubeconfig" "$name" "$1"
