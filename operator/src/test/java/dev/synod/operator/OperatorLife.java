@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.http.BasicBuilder;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -52,6 +53,8 @@ final class OperatorLife implements AutoCloseable {
             .withPatchType(PatchType.SERVER_SIDE_APPLY).withFieldManager(Applier.FIELD_MANAGER)
             .withForce(true)
             .build();
+    /** Shared, because reading the types takes longer than most operators live. */
+    private static final KubernetesSerialization TYPES = TolerantReading.serialization();
 
     private final String namespace;
     private final String cluster;
@@ -93,7 +96,7 @@ final class OperatorLife implements AutoCloseable {
         this.cluster = cluster;
         this.kills = kills;
         this.beforeWrite = beforeWrite;
-        client = new KubernetesClientBuilder().withKubernetesSerialization(TolerantReading.serialization())
+        client = new KubernetesClientBuilder().withKubernetesSerialization(TYPES)
                 .withHttpClientBuilderConsumer(
                         builder -> builder.addOrReplaceInterceptor("end", new ToApiServer()))
                 .build();
