@@ -1,11 +1,7 @@
 # The operator, for all namespaces, as charts/synod renders it with its defaults.
 # Written by  charts/check --regenerate  and held equal by charts/check.
 #
-#   kubectl apply --server-side -f crds/ -f deploy/synod.yaml
-#
-# Members cannot be created without the PriorityClass. This removes everything else:
-#
-#   kubectl delete -f deploy/synod.yaml -l 'app.kubernetes.io/managed-by!=Helm'
+#   kubectl apply --server-side -f crds/ -f deploy/priority-class.yaml -f deploy/synod.yaml
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -13,25 +9,13 @@ metadata:
   labels:
     pod-security.kubernetes.io/enforce: restricted
 ---
+# The members have another class, so that they outlast the deletion of this file's objects.
 apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
-  name: synod-synod-system
-  annotations:
-    # Clusters outlast the operator, and Kubernetes refuses a pod whose class is missing.
-    helm.sh/resource-policy: keep
-    meta.helm.sh/release-name: synod
-    meta.helm.sh/release-namespace: synod-system
-    argocd.argoproj.io/sync-options: Prune=false,Delete=false
-  labels:
-    app.kubernetes.io/name: synod
-    app.kubernetes.io/instance: synod
-    app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.7.0-SNAPSHOT"
-    app.kubernetes.io/part-of: synod
-    app.kubernetes.io/managed-by: Helm
-value: 1000000000 # the highest below the classes of the system
-description: The operator and the members of Synod, on which applications depend.
+  name: synod-operator
+value: 1000000000
+description: The operator of Synod.
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -425,7 +409,7 @@ spec:
       automountServiceAccountToken: true
       # Otherwise, variables of a Service called synod-operator-something would be read as settings.
       enableServiceLinks: false
-      priorityClassName: synod-synod-system
+      priorityClassName: synod-operator
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532

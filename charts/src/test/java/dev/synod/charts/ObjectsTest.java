@@ -94,36 +94,40 @@ final class ObjectsTest {
      */
     @Test
     void thePlainManifestsAreRenderedFromTheChart() {
-        String rendered = Chart.rendered("--set", "crds.create=false").text();
-        String plain = rendered.replaceAll("(?m)^ *helm\\.sh/chart: .*\\n", "")
-                .replace("app.kubernetes.io/managed-by: Helm", "app.kubernetes.io/managed-by: kubectl")
+        String[] parts = Chart.rendered("--set", "crds.create=false,priorityClassName=synod-operator").text()
+                .replaceAll("(?m)^ *helm\\.sh/chart: .*\\n", "")
                 .replaceAll("(?m)^# Source: .*\\n", "")
-                .replaceAll("\n+---\n", "\n---\n").stripTrailing() + "\n"; // Helm 4 adds empty lines
-        // The PriorityClass comes first. It outlasts the other objects, so Helm must be able to adopt it.
-        plain = plain.replaceFirst("managed-by: kubectl", "managed-by: Helm").replaceFirst("policy: keep\n",
-                """
-                        policy: keep
-                            meta.helm.sh/release-name: synod
-                            meta.helm.sh/release-namespace: synod-system
-                        """);
-        assertThat(Rendered.of(plain).ofKind("PriorityClass").getFirst().getMetadata().getLabels())
-                .containsValue("Helm");
+                .replaceAll("\n+---\n", "\n---\n").stripTrailing() // Helm 4 adds empty lines
+                .split("(?<=\n)(?=---\n)", 2);
+        assertThat(Rendered.of(parts[0]).ofKind("PriorityClass")).as("the first object").hasSize(1);
+        // It outlasts the other objects, so Helm must be able to adopt it.
+        Chart.assertGenerated("deploy/priority-class.yaml", """
+                # Apply this with synod.yaml. Delete it only after all clusters, whose members need it.
+                # Written by  charts/check --regenerate  and held equal by charts/check.
+                """ + parts[0].replace("policy: keep\n", """
+                policy: keep
+                    meta.helm.sh/release-name: synod
+                    meta.helm.sh/release-namespace: synod-system
+                """));
         Chart.assertGenerated("deploy/synod.yaml", """
                 # The operator, for all namespaces, as charts/synod renders it with its defaults.
                 # Written by  charts/check --regenerate  and held equal by charts/check.
                 #
-                #   kubectl apply --server-side -f crds/ -f deploy/synod.yaml
-                #
-                # Members cannot be created without the PriorityClass. This removes everything else:
-                #
-                #   kubectl delete -f deploy/synod.yaml -l 'app.kubernetes.io/managed-by!=Helm'
+                #   kubectl apply --server-side -f crds/ -f deploy/priority-class.yaml -f deploy/synod.yaml
                 apiVersion: v1
                 kind: Namespace
                 metadata:
                   name: synod-system
                   labels:
                     pod-security.kubernetes.io/enforce: restricted
-                """ + plain);
-        assertThat(Rendered.of(plain).objects()).hasSameSizeAs(Rendered.of(rendered).objects());
+                ---
+                # The members have another class, so that they outlast the deletion of this file's objects.
+                apiVersion: scheduling.k8s.io/v1
+                kind: PriorityClass
+                metadata:
+                  name: synod-operator
+                value: 1000000000
+                description: The operator of Synod.
+                """ + parts[1].replace("managed-by: Helm", "managed-by: kubectl") + "\n");
     }
 }
