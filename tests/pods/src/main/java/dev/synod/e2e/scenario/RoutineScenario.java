@@ -127,9 +127,11 @@ final class RoutineScenario extends InstalledScenario {
         allowed.clear();
         stepBegan = Instant.now();
         for (String service : List.of("shop", "web")) {
-            traffic.put(service, new WebTraffic(
-                    type("kubectl get -o jsonpath={.spec.clusterIP} service/" + service),
-                    service.equals("web")));
+            String address = type("kubectl get -o jsonpath={.spec.clusterIP} service/" + service);
+            // For two minutes after a failed connection, the kernel sends its port to the pod that is gone.
+            assertThat(run("PATH=$PATH:/usr/sbin conntrack --delete --orig-dst " + address).err())
+                    .contains("have been deleted"); // its status is 1 if there are none
+            traffic.put(service, new WebTraffic(address, service.equals("web")));
         }
     }
 
@@ -410,18 +412,6 @@ final class RoutineScenario extends InstalledScenario {
 
     @Test
     @Order(8)
-    void theApiServerIsDown() {
-        OwnCluster.stop("kube-apiserver");
-        try {
-            expect("SynodNoOperator", OPERATORS);
-            checkFiring();
-        } finally {
-            OwnCluster.up();
-        }
-    }
-
-    @Test
-    @Order(9)
     void theAgentOfTheLeaderKeepsCrashing() {
         allow("web", "SynodAgentDown");
         String pod = leader().getMetadata().getName();
@@ -431,6 +421,19 @@ final class RoutineScenario extends InstalledScenario {
         });
         traffic.values().forEach(WebTraffic::awaitAnswers);
         await("only that alert", () -> monitoring.alerts().size() <= 1);
+    }
+
+    /** The next step has no handover, because Kubernetes may update no endpoints for another minute. */
+    @Test
+    @Order(9)
+    void theApiServerIsDown() {
+        OwnCluster.stop("kube-apiserver");
+        try {
+            expect("SynodNoOperator", OPERATORS);
+            checkFiring();
+        } finally {
+            OwnCluster.up();
+        }
     }
 
     @Test
