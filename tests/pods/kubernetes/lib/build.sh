@@ -9,6 +9,7 @@ go_that_fetches=1.21 # the first version that downloads a later one automaticall
 store=$cache/store
 
 # program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
+# They become available in this order, which is that of the tiers that need them.
 programs=(
     "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
     "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|480|kubernetes-server=1.34.3"
@@ -18,12 +19,12 @@ programs=(
     "kubelet|kubernetes|k8s.io/kubernetes/cmd/kubelet|40|kubernetes-node=1.34.3"
     "kube-proxy|kubernetes|k8s.io/kubernetes/cmd/kube-proxy|12|kubernetes-node=1.34.3"
     "coredns|coredns|.|60|coredns=1.8.4"
+    "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
+    "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
     "provisioner|node|./provisioner|90|"
     "pause|node|./pause|2|"
     "probe|node|./probe|5|"
     "policies|policies|.|60|"
-    "helm|helm|helm.sh/helm/v3/cmd/helm|80|kubernetes-helm=4.2.0"
-    "helm3|helm|helm.sh/helm/v3/cmd/helm|5|kubernetes-helm=3.15.1"
     "rclone||||rclone=1.73.3" # the S3 server of the tests of backups; only from conda-forge
     "crane||||crane=0.21.6" # these three are for deploy/check
     "cosign||||cosign=3.0.4"
