@@ -48,6 +48,7 @@ final class DeletedAndMadeAgainScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void theOnlyVoterReturnsWithAllItsDataWhenItIsDrainedAndWhenItsSetIsDeleted() {
         ClusterUnderTest alone = cluster("alone", 1);
         alone.create(1, "storage: {retention: Delete}");

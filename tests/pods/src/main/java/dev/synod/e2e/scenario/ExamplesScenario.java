@@ -93,6 +93,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void agentsUseTheMinimalCluster() {
         // With a Synod namespace, which the agents and the container synod must both use.
         stage().client().resource("""
