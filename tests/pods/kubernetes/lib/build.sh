@@ -9,7 +9,7 @@ go_that_fetches=1.21 # the first version that downloads a later one automaticall
 store=$cache/store
 
 # program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
-# They become available in this order, which is that of the tiers that need them.
+# Listed in the order in which the tiers need them.
 programs=(
     "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
     "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|480|kubernetes-server=1.34.3"

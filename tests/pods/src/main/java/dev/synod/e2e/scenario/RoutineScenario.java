@@ -128,7 +128,7 @@ final class RoutineScenario extends InstalledScenario {
         stepBegan = Instant.now();
         for (String service : List.of("shop", "web")) {
             String address = type("kubectl get -o jsonpath={.spec.clusterIP} service/" + service);
-            // For two minutes after a failed connection, the kernel sends its port to the pod that is gone.
+            // For two minutes, the source port of a failed connection would still lead to the deleted pod.
             assertThat(run("PATH=$PATH:/usr/sbin conntrack --delete --orig-dst " + address).err())
                     .contains("have been deleted"); // its status is 1 if there are none
             traffic.put(service, new WebTraffic(address, service.equals("web")));
@@ -423,7 +423,7 @@ final class RoutineScenario extends InstalledScenario {
         await("only that alert", () -> monitoring.alerts().size() <= 1);
     }
 
-    /** The next step has no handover, because Kubernetes may update no endpoints for another minute. */
+    /** The next step must not need a handover, because endpoints may be stale for another minute. */
     @Test
     @Order(9)
     void theApiServerIsDown() {
