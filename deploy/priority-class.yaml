@@ -1,4 +1,4 @@
-# Apply this with synod.yaml. Delete it only after all clusters, whose members need it.
+# Members need this class. Delete it only after you have deleted all clusters.
 # Written by  charts/check --regenerate  and held equal by charts/check.
 ---
 apiVersion: scheduling.k8s.io/v1

@@ -1,4 +1,4 @@
-# The operator, for all namespaces, as charts/synod renders it with its defaults.
+# The operator, for all namespaces, as charts/synod renders it, with its own PriorityClass.
 # Written by  charts/check --regenerate  and held equal by charts/check.
 #
 #   kubectl apply --server-side -f crds/ -f deploy/priority-class.yaml -f deploy/synod.yaml
@@ -14,6 +14,8 @@ apiVersion: scheduling.k8s.io/v1
 kind: PriorityClass
 metadata:
   name: synod-operator
+  labels:
+    app.kubernetes.io/part-of: synod
 value: 1000000000
 description: The operator of Synod.
 ---

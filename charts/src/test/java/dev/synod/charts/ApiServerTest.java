@@ -78,6 +78,13 @@ final class ApiServerTest {
     }
 
     @Test
+    void thePlainManifestsAreAccepted() {
+        for (String file : List.of("deploy/priority-class.yaml", "deploy/synod.yaml")) {
+            taken(Chart.text(file).replace("synod-system", NAMESPACE));
+        }
+    }
+
+    @Test
     void anApiServerAcceptsTheChartWithAllValuesSet() {
         taken(rendered("--set", "watch.namespaces={" + NAMESPACE + "}", "--set", "podLabels.team=a",
                 "--set", "podAnnotations.team=a", "--set", "service.annotations.team=a",

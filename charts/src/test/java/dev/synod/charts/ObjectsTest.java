@@ -102,7 +102,7 @@ final class ObjectsTest {
         assertThat(Rendered.of(parts[0]).ofKind("PriorityClass")).as("the first object").hasSize(1);
         // It outlasts the other objects, so Helm must be able to adopt it.
         Chart.assertGenerated("deploy/priority-class.yaml", """
-                # Apply this with synod.yaml. Delete it only after all clusters, whose members need it.
+                # Members need this class. Delete it only after you have deleted all clusters.
                 # Written by  charts/check --regenerate  and held equal by charts/check.
                 """ + parts[0].replace("policy: keep\n", """
                 policy: keep
@@ -110,7 +110,7 @@ final class ObjectsTest {
                     meta.helm.sh/release-namespace: synod-system
                 """));
         Chart.assertGenerated("deploy/synod.yaml", """
-                # The operator, for all namespaces, as charts/synod renders it with its defaults.
+                # The operator, for all namespaces, as charts/synod renders it, with its own PriorityClass.
                 # Written by  charts/check --regenerate  and held equal by charts/check.
                 #
                 #   kubectl apply --server-side -f crds/ -f deploy/priority-class.yaml -f deploy/synod.yaml
@@ -126,6 +126,8 @@ final class ObjectsTest {
                 kind: PriorityClass
                 metadata:
                   name: synod-operator
+                  labels:
+                    app.kubernetes.io/part-of: synod
                 value: 1000000000
                 description: The operator of Synod.
                 """ + parts[1].replace("managed-by: Helm", "managed-by: kubectl") + "\n");
