@@ -42,7 +42,7 @@ final class ApiServerTest {
                   labels:
                     pod-security.kubernetes.io/enforce: restricted
                     pod-security.kubernetes.io/warn: restricted
-                """.formatted(NAMESPACE), "apply", "-f", "-");
+                """.formatted(NAMESPACE), "create", "-f", "-");
         assertThat(made.status()).as(made.err()).isZero();
     }
 
