@@ -33,6 +33,9 @@ final class ApiServerTest {
     static void makeTheNamespace() {
         applied("apply", "--server-side", "--force-conflicts", "-f",
                 Chart.tree().resolve("crds/coordinationclusters.synod.dev-v1.yml").toString());
+        // Until the names are accepted, the conditions are null, and kubectl fails instead of waiting.
+        applied("wait", "--for=jsonpath={.status.acceptedNames.listKind}",
+                "crd/coordinationclusters.synod.dev");
         applied("wait", "--for=condition=Established", "crd/coordinationclusters.synod.dev", "--timeout=30s");
         Program made = kubectl("""
                 apiVersion: v1

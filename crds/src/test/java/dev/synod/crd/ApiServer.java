@@ -86,6 +86,13 @@ public final class ApiServer implements BeforeAllCallback {
         return answer.out;
     }
 
+    /** Waits until the server serves the definition with this name, which begins with {@code crd/}. */
+    public void awaitDefinition(String name) {
+        // Until the names are accepted, the conditions are null, and kubectl fails instead of waiting.
+        kubectlSucceeds("", "wait", "--for=jsonpath={.status.acceptedNames.listKind}", name, "--timeout=60s");
+        kubectlSucceeds("", "wait", "--for=condition=Established", name, "--timeout=60s");
+    }
+
     private record Server(Map<String, String> environment, @Nullable Path home) implements AutoCloseable {
         static Server start(String tier) {
             String given = System.getenv("KUBECONFIG");

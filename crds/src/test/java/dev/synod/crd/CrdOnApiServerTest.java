@@ -35,7 +35,7 @@ final class CrdOnApiServerTest {
         // The server also refuses rules whose estimated cost is too high.
         assertThat(answer.code()).as(answer.err()).isZero();
         assertThat(answer.err()).as("warnings").isEmpty();
-        api.kubectlSucceeds("", "wait", "--for=condition=Established", CRD, "--timeout=60s");
+        api.awaitDefinition(CRD);
         api.kubectlSucceeds("", "create", "namespace", NAMESPACE);
     }
 
@@ -212,7 +212,7 @@ final class CrdOnApiServerTest {
         String old = cluster("old", "voters: {replicas: 4}").replace("synod.dev", "before.synod.dev");
         try {
             api.kubectlSucceeds(Serialization.asYaml(without), "apply", "--server-side", "-f", "-");
-            api.kubectlSucceeds("", "wait", "--for=condition=Established", BEFORE, "--timeout=60s");
+            api.awaitDefinition(BEFORE);
             // The API server applies a changed definition a moment after it has accepted it.
             await().atMost(Duration.ofMinutes(1)).until(() -> ask(old, "create", "-f", "-").code() == 0);
             api.kubectlSucceeds(crd, "apply", "--server-side", "-f", "-");

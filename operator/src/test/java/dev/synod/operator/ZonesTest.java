@@ -77,7 +77,7 @@ final class ZonesTest {
             }
         }
         api.kubectlSucceeds(objects.toString(), "create", "-f", "-");
-        api.kubectlSucceeds("", "wait", "--for=condition=Established", "crd/coordinationclusters.synod.dev");
+        api.awaitDefinition("crd/coordinationclusters.synod.dev");
     }
 
     @AfterAll

@@ -71,8 +71,8 @@ final class WebhookOnApiServerTest {
         api.kubectlSucceeds("", "apply", "--server-side", "--force-conflicts",
                 "-f", TREE + "/crds/coordinationclusters.synod.dev-v1.yml",
                 "-f", TREE + "/crds/coordinationbindings.synod.dev-v1.yml");
-        api.kubectlSucceeds("", "wait", "--for=condition=Established", "crd/coordinationclusters.synod.dev",
-                "crd/coordinationbindings.synod.dev");
+        api.awaitDefinition("crd/coordinationclusters.synod.dev");
+        api.awaitDefinition("crd/coordinationbindings.synod.dev");
         api.kubectlSucceeds("", "create", "namespace", NAMESPACE);
         installed = Stream.of(Files.readString(TREE.resolve("deploy/synod.yaml")).split("(?m)^---$", -1))
                 .filter(object -> object.matches("(?s).*\n  name: (0-)?synod-inject-synod-system\n.*")
