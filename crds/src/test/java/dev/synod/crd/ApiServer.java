@@ -86,7 +86,7 @@ public final class ApiServer implements BeforeAllCallback {
         return answer.out;
     }
 
-    /** Waits until the server serves the definition with this name, which begins with {@code crd/}. */
+    /** Waits until the server serves the definition with this name, such as {@code crd/NAME}. */
     public void awaitDefinition(String name) {
         // Until the names are accepted, the conditions are null, and kubectl fails instead of waiting.
         kubectlSucceeds("", "wait", "--for=jsonpath={.status.acceptedNames.listKind}", name, "--timeout=60s");

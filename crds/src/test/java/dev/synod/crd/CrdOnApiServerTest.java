@@ -230,6 +230,9 @@ final class CrdOnApiServerTest {
                     "{\"spec\": {\"voters\": {\"replicas\": 6}}}").err()).contains("1, 3, 5 or 7");
         } finally {
             api.kubectl("", "delete", BEFORE, "--wait=false");
+            // This renews the cache of kubectl, or later tests would look for their clusters in that group.
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !api.kubectl("", "api-resources").out().contains("before.synod.dev"));
         }
     }
 
