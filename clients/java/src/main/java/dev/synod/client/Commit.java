@@ -58,6 +58,14 @@ public final class Commit {
     }
 
     /**
+     * Adds the check that this shard is still held, as it is during a move. Otherwise the transaction fails
+     * with FENCING_TOKEN_STALE.
+     */
+    public Commit whileHeld(Shard shard) {
+        return fence(ClaimKind.CLAIM_KIND_LOCK, shard.lock(), shard.fencingToken());
+    }
+
+    /**
      * Adds the check that this candidate still leads. Otherwise the transaction fails with
      * FENCING_TOKEN_STALE.
      */

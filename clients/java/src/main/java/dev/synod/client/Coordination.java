@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.Request;
 import io.grpc.Grpc;
@@ -24,12 +25,13 @@ import org.jspecify.annotations.Nullable;
  * threads can use it. It has one {@link Session}, which owns all locks, leaderships and bound keys.
  *
  * <p>Close it last. {@link #close} notifies the listeners of all leaderships and locks, waits for these
- * callbacks and for the tasks of {@link NamedLock#call} and of jobs, and then ends the session, which
- * releases everything in one step.
+ * callbacks and for the tasks of {@link NamedLock#call} and of jobs and shards, and then ends the session,
+ * which releases everything in one step.
  */
 public final class Coordination implements AutoCloseable {
     private final Client client;
-    private final Jobs jobs;
+    private final HoldStreams streams;
+    private final Replicas replicas;
     private final Session.@Nullable Settings settings;
     private final Duration connectTimeout;
     private final ReentrantLock renewing = new ReentrantLock();
@@ -39,9 +41,11 @@ public final class Coordination implements AutoCloseable {
     private volatile boolean closed;
 
     private Coordination(
-            Client client, Jobs jobs, Session.@Nullable Settings settings, Duration connectTimeout) {
+            Client client, HoldStreams streams, Session.@Nullable Settings settings,
+            Duration connectTimeout) {
         this.client = client;
-        this.jobs = jobs;
+        this.streams = streams;
+        replicas = new Replicas(streams);
         this.settings = settings;
         this.connectTimeout = connectTimeout;
     }
@@ -144,8 +148,19 @@ public final class Coordination implements AutoCloseable {
      * @param schedule the five fields of a CronJob, a word such as {@code @daily}, or {@code @every 5m}
      */
     public Job job(String name, String schedule) {
-        return new Job(jobs, JobSpec.newBuilder().setName(Names.checked("job", name, client.namespace()))
-                .setSchedule(schedule).build());
+        return new Job(new Jobs(streams), JobSpec.newBuilder()
+                .setName(Names.checked("job", name, client.namespace())).setSchedule(schedule).build());
+    }
+
+    /**
+     * Returns the group with the given name, without joining it. Its replica uses the session of the jobs.
+     *
+     * @param name the same characters as for a lock
+     */
+    public Group group(String name) {
+        return new Group(client, replicas,
+                GroupSpec.newBuilder().setName(Names.checked("group", name, client.namespace())).build(),
+                Value.EMPTY);
     }
 
     /** Returns access to the values that the cluster stores. */
@@ -157,14 +172,18 @@ public final class Coordination implements AutoCloseable {
      * Ends the session, which releases everything that it owns, and closes the connection. The client
      * notifies its listeners first, as described for this class, and waits at most one TTL for its tasks. If
      * such a task calls this method, the session ends when the task does. Before all that, runs of jobs get
-     * their {@link Job#finishWithin}, during which the client still works. Never throws.
+     * their {@link Job#finishWithin}, and replicas get one TTL to hand their shards over. The client still
+     * works during that time. Never throws.
      */
     @Override
     public void close() {
-        CompletableFuture<Void> finished = jobs.finish();
+        CompletableFuture<Void> handedOver = replicas.leave();
+        CompletableFuture<Void> finished = handedOver.isDone() && !streams.hasRunToFinish()
+                ? handedOver
+                : CompletableFuture.allOf(handedOver, streams.finish());
         if (finished.isDone()) {
             closeNow();
-        } else if (jobs.isInsideRun() || client.callbacks().isInside()) {
+        } else if (streams.isInsideWork() || client.callbacks().isInside()) {
             Futures.whenDone(finished,
                     (nothing, never) -> VirtualThreads.start(this::closeNow, "synod-close"));
         } else {
@@ -184,8 +203,8 @@ public final class Coordination implements AutoCloseable {
             renewing.unlock();
         }
         Session now = session;
-        boolean isInside = jobs.isInsideRun() || now != null && now.isInsideBlock();
-        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, jobs.close());
+        boolean isInside = streams.isInsideWork() || now != null && now.isInsideBlock();
+        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, streams.close());
         CompletableFuture<Void> ended = now == null
                 ? others
                 : CompletableFuture.allOf(others, now.close(!client.callbacks().isInside()));
@@ -385,9 +404,9 @@ public final class Coordination implements AutoCloseable {
                     new Callbacks(), time, namespace, Times.nanos(callTimeout), new OwnSessions());
             Session.Settings settings =
                     withSession ? new Session.Settings(ttl, grace, identity, Map.copyOf(labels)) : null;
-            var jobs = new Jobs(client, new Jobs.Settings(endpoints, channel == null, token, Times.nanos(ttl),
-                    identity, Times.nanos(connectTimeout)));
-            return new Coordination(client, jobs, settings, connectTimeout);
+            var streams = new HoldStreams(client, new HoldStreams.Settings(endpoints, channel == null, token,
+                    Times.nanos(ttl), identity, Times.nanos(connectTimeout)));
+            return new Coordination(client, streams, settings, connectTimeout);
         }
 
         /** Returns a supplier for each endpoint, which the client calls when it changes to that endpoint. */

@@ -3,7 +3,7 @@ package dev.synod.client;
 import dev.synod.coordination.v1.Cause;
 
 /**
- * The reason why a lock, a leadership or a place in a queue ended.
+ * The reason why a lock, a leadership, a shard or a place in a queue ended.
  *
  * @param kind the reason, for programs
  * @param text the reason as a sentence, for logs; it includes the text that was given to break the lock
@@ -31,7 +31,9 @@ public record Loss(Kind kind, String text) {
          */
         GUARANTEE_ENDED,
         /** The sidecar is newer than this client and reported an unknown reason. */
-        OTHER
+        OTHER,
+        /** The shard moves to another replica. It stays held until its task has ended. */
+        MOVED
     }
 
     static final Loss GUARANTEE_ENDED = new Loss(Kind.GUARANTEE_ENDED,

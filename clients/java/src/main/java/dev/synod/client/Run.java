@@ -4,7 +4,6 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,7 +16,7 @@ import java.util.function.Consumer;
  * <p>All methods may be called on any thread.
  */
 public final class Run {
-    private final RunRequest hold;
+    private final StreamHold hold;
     private final HoldResponse.Granted grant;
 
     /** How a run has ended. */
@@ -32,7 +31,7 @@ public final class Run {
         LOST
     }
 
-    Run(RunRequest hold, HoldResponse.Granted grant) {
+    Run(StreamHold hold, HoldResponse.Granted grant) {
         this.hold = hold;
         this.grant = grant;
     }
@@ -182,7 +181,7 @@ public final class Run {
         } catch (Throwable thrown) { // the waiting thread throws it again
             if (isHeld()) {
                 outcome = Outcome.FAILED;
-                error = textOf(thrown);
+                error = StreamHold.textOf(thrown);
                 hold.signal(new Loss(Loss.Kind.RELEASED, "its task has failed")); // for work that it started
                 return Optional.of(thrown);
             }
@@ -194,18 +193,8 @@ public final class Run {
         }
     }
 
-    private static String textOf(Throwable thrown) {
-        try {
-            return String.valueOf(thrown.toString());
-        } catch (RuntimeException inMessage) {
-            return thrown.getClass().getName();
-        }
-    }
-
     /** Whether the task has called {@code System.exit}, and so will never return. */
     boolean isExiting() {
-        Thread worker = hold.worker;
-        return worker != null && Arrays.stream(worker.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
+        return hold.isExiting();
     }
 }

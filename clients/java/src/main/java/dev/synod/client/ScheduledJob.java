@@ -13,7 +13,7 @@ public final class ScheduledJob implements AutoCloseable {
     private final Jobs jobs;
     private final JobSpec spec;
     private final Thread thread;
-    private final Thread hook;
+    private final ExitHook hook;
     private volatile boolean closed;
     private volatile @Nullable Run current;
 
@@ -22,8 +22,7 @@ public final class ScheduledJob implements AutoCloseable {
         this.spec = spec;
         thread = new Thread(() -> runAll(task), "synod-job-" + spec.getName());
         thread.setDaemon(false);
-        hook = new Thread(this::atExit, "synod-exit-" + spec.getName());
-        Runtime.getRuntime().addShutdownHook(hook);
+        hook = new ExitHook(spec.getName(), this::atExit);
         thread.start();
     }
 
@@ -32,7 +31,7 @@ public final class ScheduledJob implements AutoCloseable {
         Run run = current;
         if (run != null && run.isExiting()) {
             run.end(Run.Outcome.FAILED, "the task has called System.exit");
-        } else if (RunRequest.finishNanos(spec) > 0) {
+        } else if (StreamHold.finishNanos(spec) > 0) {
             close();
         } else if (run != null) {
             join(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
@@ -52,8 +51,8 @@ public final class ScheduledJob implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
-        if (!jobs.isInsideRun()) {
-            join(RunRequest.finishNanos(spec) + jobs.stopNanos());
+        if (!jobs.streams().isInsideWork()) {
+            join(StreamHold.finishNanos(spec) + jobs.streams().stopNanos());
         }
     }
 
@@ -69,12 +68,12 @@ public final class ScheduledJob implements AutoCloseable {
         @Nullable
         CoordinationException logged = null;
         try {
-            while (!closed && !jobs.isClosed()) {
+            while (!closed && !jobs.streams().isClosed()) {
                 try {
                     perform(jobs.next(spec, false).orElseThrow(), task);
                     logged = null;
                 } catch (CoordinationException refusal) {
-                    if (jobs.isClosed()) {
+                    if (jobs.streams().isClosed()) {
                         return;
                     }
                     if (logged == null || logged.reason() != refusal.reason()) {
@@ -88,15 +87,7 @@ public final class ScheduledJob implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt(); // from close()
         } finally {
-            removeHook();
-        }
-    }
-
-    private void removeHook() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            // the hook runs, and waits for this thread
+            hook.remove();
         }
     }
 
@@ -106,7 +97,7 @@ public final class ScheduledJob implements AutoCloseable {
             run.perform(task);
         } catch (Throwable failure) { // the next run may succeed
             boolean isStop = failure instanceof LockLostException || failure instanceof InterruptedException;
-            if (!isStop || !(closed || jobs.isClosed())) {
+            if (!isStop || !(closed || jobs.streams().isClosed())) {
                 LOG.log(Level.ERROR, run + " ended with an exception", failure);
             }
         } finally {

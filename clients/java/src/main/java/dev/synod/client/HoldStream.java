@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of {@code Hold}, which is one session. When it ends, its runs are lost, and the session is
+ * One stream of {@code Hold}, which is one session. When it ends, its holds are lost, and the session is
  * closed after their work. It has its own connection, because the sidecar ends the session soon after that is
  * closed, and the {@link Link} closes a connection when its session moves. Runs on the loop.
  */
-final class JobStream extends ClientCall.Listener<HoldResponse> {
+final class HoldStream extends ClientCall.Listener<HoldResponse> {
     static final Loss CLOSED = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
 
     /** Longer than the sidecar looks for a quorum before it reports that there is none. */
@@ -44,11 +44,11 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     final CompletableFuture<Void> retired = new CompletableFuture<>();
 
     private final Client client;
-    private final Jobs.Settings settings;
+    private final HoldStreams.Settings settings;
     private final ManagedChannel connection;
     private final ClientCall<HoldRequest, HoldResponse> call;
     private final SessionClock clock;
-    private final Map<Long, RunRequest> holds = new ConcurrentHashMap<>();
+    private final Map<Long, StreamHold> holds = new ConcurrentHashMap<>();
     private volatile Session.StateSnapshot standing;
     private HoldResponse.@Nullable Opened opened;
     private Runnable cancelExpiry = () -> {};
@@ -59,7 +59,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     private boolean over;
     private boolean retiring;
 
-    JobStream(Client client, Jobs.Settings settings, ManagedChannel connection) {
+    HoldStream(Client client, HoldStreams.Settings settings, ManagedChannel connection) {
         this.client = client;
         this.settings = settings;
         this.connection = connection;
@@ -89,43 +89,52 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     }
 
     /** Any thread may call this. */
-    boolean isInsideRun() {
-        return holds.values().stream().anyMatch(RunRequest::isInside);
+    boolean isInsideWork() {
+        return holds.values().stream().anyMatch(StreamHold::isInside);
     }
 
-    void add(RunRequest hold) {
+    void add(StreamHold hold) {
         hold.id = ++lastId;
         holds.put(hold.id, hold);
         ask(hold);
     }
 
-    private void ask(RunRequest hold) {
+    private void ask(StreamHold hold) {
         HoldResponse.Opened session = opened;
         if (session == null) {
             return;
         }
-        JobSpec job = hold.request.getJob();
-        if (!session.getJobs()) {
-            fail(hold, tooOld(), CLOSED);
-        } else if (!session.getJobControl() && (job.hasTimeLimit() || job.getRetries() != 0)) {
-            fail(hold, new CoordinationException(Status.Code.UNIMPLEMENTED,
-                    ErrorReason.ERROR_REASON_UNSPECIFIED,
-                    "the sidecar is too old for a time limit or retries; upgrade it to 0.5.0 or later"),
-                    CLOSED);
-        } else {
-            send(HoldRequest.newBuilder()
-                    .setHold(hold.request.toBuilder().setId(hold.id).setJobControl(session.getJobControl())));
-            hold.asked.complete(null);
+        Optional<String> lacking = lackingFeature(session, hold.request);
+        if (lacking.isPresent()) {
+            fail(hold, tooOld(lacking.get()), CLOSED);
+            return;
         }
+        send(HoldRequest.newBuilder().setHold(hold.request.toBuilder().setId(hold.id)
+                .setJobControl(hold.isRun() && session.getJobControl())));
+        hold.asked.complete(null);
     }
 
-    void drop(RunRequest hold) {
+    /** Returns what the sidecar lacks for a hold, with the release that has it. */
+    private static Optional<String> lackingFeature(HoldResponse.Opened sidecar, HoldRequest.Hold request) {
+        if (!request.hasJob()) {
+            return sidecar.getGroups() ? Optional.empty() : Optional.of("groups; upgrade it to 0.8.0");
+        }
+        if (!sidecar.getJobs()) {
+            return Optional.of("jobs; upgrade it to 0.4.0");
+        }
+        JobSpec job = request.getJob();
+        return !sidecar.getJobControl() && (job.hasTimeLimit() || job.getRetries() != 0)
+                ? Optional.of("a time limit or retries; upgrade it to 0.5.0")
+                : Optional.empty();
+    }
+
+    void drop(StreamHold hold) {
         if (hold.dropped) {
             return;
         }
         hold.dropped = true;
         if (hold.ended.isDone() || !hold.asked.isDone()) {
-            fail(hold, Jobs.clientClosed(), CLOSED); // nobody waits for this error
+            fail(hold, HoldStreams.clientClosed(), CLOSED); // nobody waits for this error
             return;
         }
         send(HoldRequest.newBuilder().setDrop(hold.report()));
@@ -134,11 +143,11 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    /** Ends the waits, and returns what {@link RunRequest#finish} does for each run. */
+    /** Ends the waits of jobs, and returns what {@link StreamHold#finish} does for each run. */
     List<CompletableFuture<Void>> finish() {
         List<CompletableFuture<Void>> runs = new ArrayList<>();
-        for (RunRequest hold : List.copyOf(holds.values())) {
-            hold.granted.completeExceptionally(Jobs.clientClosed());
+        for (StreamHold hold : holds.values().stream().filter(StreamHold::isRun).toList()) {
+            hold.granted.completeExceptionally(HoldStreams.clientClosed());
             if (hold.isGranted()) {
                 runs.add(hold.finish(CLOSED));
             } else {
@@ -151,14 +160,14 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     /** Whether a run may continue after a close. Any thread may call this. */
     boolean hasRunToFinish() {
         return holds.values().stream()
-                .anyMatch(hold -> hold.isGranted() && RunRequest.finishNanos(hold.request.getJob()) > 0);
+                .anyMatch(hold -> hold.isGranted() && StreamHold.finishNanos(hold.request.getJob()) > 0);
     }
 
-    /** Ends the waits, and signals the runs. The session lasts until the sidecar has stored all outcomes. */
+    /** Ends the waits, and signals the work. The session lasts until the sidecar has stored all outcomes. */
     void close() {
         closing = true;
-        for (RunRequest hold : List.copyOf(holds.values())) {
-            hold.granted.completeExceptionally(Jobs.clientClosed());
+        for (StreamHold hold : List.copyOf(holds.values())) {
+            hold.granted.completeExceptionally(HoldStreams.clientClosed());
             hold.interrupt(CLOSED);
             if (hold.dropped) {
                 client.loop().later(() -> remove(hold), client.callNanos());
@@ -193,7 +202,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 why = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
                         String.valueOf(why.getMessage()));
             }
-            end(why.status() == Status.Code.UNIMPLEMENTED ? tooOld() : why);
+            end(why);
         });
     }
 
@@ -210,14 +219,14 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 List.copyOf(holds.values()).forEach(this::ask);
             }
             case PONG -> {
-                check(); // first, so that a late pong cannot revive a run
+                check(); // first, so that a late pong cannot revive a hold
                 clock.answered(message.getPong().getSequence(),
                         dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE,
                         message.getPong().getGuaranteedFor());
                 check();
             }
             case GRANTED -> {
-                RunRequest hold = holds.get(message.getGranted().getId());
+                StreamHold hold = holds.get(message.getGranted().getId());
                 if (hold != null) {
                     hold.grant = message.getGranted();
                     handOut(hold);
@@ -232,7 +241,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
     }
 
     private void ended(HoldResponse.Ended last) {
-        RunRequest hold = holds.get(last.getId());
+        StreamHold hold = holds.get(last.getId());
         if (hold == null) {
             return;
         }
@@ -241,7 +250,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
             remove(hold);
             return;
         }
-        if (hold.dropped && hold.isGranted()) {
+        if (hold.isRun() && hold.dropped && hold.isGranted()) {
             client.warn("the outcome of a run of the job %s was not recorded: %s".formatted(hold.name(),
                     last.getMessage()));
         }
@@ -275,7 +284,7 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 .setPing(HoldRequest.Ping.newBuilder().setSequence(clock.send(client.time().nanos()))));
     }
 
-    /** Publishes the guarantee. With one, it hands grants out; without one, all runs are lost. */
+    /** Publishes the guarantee. With one, it hands grants out; without one, all holds are lost. */
     private void check() {
         clock.compare(client.time().nanos(), client.time().wallMillis());
         standing = new Session.StateSnapshot(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
@@ -291,10 +300,10 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    private void handOut(RunRequest hold) {
+    private void handOut(StreamHold hold) {
         HoldResponse.Granted grant = hold.grant;
         if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
-            hold.granted.complete(new Run(hold, grant));
+            hold.granted.complete(grant);
         }
     }
 
@@ -304,15 +313,15 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    /** A run stays until it is dropped, so that the session is not closed under its work. */
-    private void fail(RunRequest hold, CoordinationException why, Loss loss) {
+    /** A granted hold stays until it is dropped, so that the session is not closed under its work. */
+    private void fail(StreamHold hold, CoordinationException why, Loss loss) {
         hold.fail(why, loss);
         if (hold.dropped || !hold.isGranted()) {
             remove(hold);
         }
     }
 
-    private void remove(RunRequest hold) {
+    private void remove(StreamHold hold) {
         holds.remove(hold.id);
         hold.removed.complete(null);
         retireIfIdle();
@@ -322,7 +331,9 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
         if (!over) {
             over = true;
             var loss = new Loss(Loss.Kind.GUARANTEE_ENDED, String.valueOf(why.getMessage()));
-            List.copyOf(holds.values()).forEach(hold -> fail(hold, why, loss));
+            for (StreamHold hold : List.copyOf(holds.values())) {
+                fail(hold, why.status() == Status.Code.UNIMPLEMENTED ? withoutService(hold) : why, loss);
+            }
             retireIfIdle();
         }
     }
@@ -349,8 +360,12 @@ final class JobStream extends ClientCall.Listener<HoldResponse> {
                 (answer, failure) -> retired.complete(null)); // after a failure, the TTL ends the session
     }
 
-    private static CoordinationException tooOld() {
+    private static CoordinationException withoutService(StreamHold hold) {
+        return tooOld(lackingFeature(HoldResponse.Opened.getDefaultInstance(), hold.request).orElseThrow());
+    }
+
+    private static CoordinationException tooOld(String feature) {
         return new CoordinationException(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSPECIFIED,
-                "the sidecar is too old for jobs; upgrade it to 0.4.0 or later");
+                "the sidecar is too old for %s or later".formatted(feature));
     }
 }

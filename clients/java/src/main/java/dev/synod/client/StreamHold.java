@@ -6,6 +6,9 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobSpec;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -14,20 +17,23 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request for a run. It is asked for, granted, dropped and ended, in this order. */
-final class RunRequest {
+/**
+ * One hold of a {@link HoldStream}: a run, a place in a group, or a shard. It is asked for, granted, dropped
+ * and ended, in this order.
+ */
+final class StreamHold {
     private static final int ERROR_LENGTH_MAX = 200;
 
     final HoldRequest.Hold request;
     /** Completed when the sidecar was asked, or never will be. */
     final CompletableFuture<Void> asked = new CompletableFuture<>();
-    final CompletableFuture<Run> granted = new CompletableFuture<>();
+    final CompletableFuture<HoldResponse.Granted> granted = new CompletableFuture<>();
     final CompletableFuture<Loss> lost = new CompletableFuture<>();
     /** The last answer of the sidecar: empty if it has confirmed the drop. */
     final CompletableFuture<Optional<CoordinationException>> ended = new CompletableFuture<>();
     /** Completed when the hold is both dropped and ended. */
     final CompletableFuture<Void> removed = new CompletableFuture<>();
-    /** The thread that works in the run, which must not wait for its end. */
+    /** The thread that works under the hold, which must not wait for its end. */
     volatile @Nullable Thread worker;
 
     // On the loop:
@@ -39,14 +45,18 @@ final class RunRequest {
     private final Callbacks.Queue listeners;
     private final AtomicReference<JobOutcome> outcome =
             new AtomicReference<>(JobOutcome.JOB_OUTCOME_RUNNING);
-    private volatile @Nullable JobStream stream;
+    private volatile @Nullable HoldStream stream;
     private volatile String error = "";
     private volatile boolean graceful;
     /** Whether the signal came from a stop, which leaves the lock with the run. */
     private volatile boolean stopped;
     private volatile long signalledNanos;
+    // Guarded by this:
+    private final List<Consumer<Loss>> waitingListeners = new ArrayList<>();
+    /** The first loss or move, which the listeners get. */
+    private @Nullable Loss notice;
 
-    RunRequest(Client client, HoldRequest.Hold request) {
+    StreamHold(Client client, HoldRequest.Hold request) {
         this.client = client;
         this.request = request;
         listeners = client.callbacks().newQueue();
@@ -56,13 +66,17 @@ final class RunRequest {
         return request.getJob().getName();
     }
 
+    boolean isRun() {
+        return request.hasJob();
+    }
+
     /** Call on the loop. */
-    void enter(JobStream entered) {
+    void enter(HoldStream entered) {
         stream = entered;
         entered.add(this);
     }
 
-    /** Whether the application has got the run. */
+    /** Whether the application has got the hold. */
     boolean isGranted() {
         return granted.isDone() && !granted.isCompletedExceptionally();
     }
@@ -71,9 +85,21 @@ final class RunRequest {
         return isGranted() && outcome.get() == JobOutcome.JOB_OUTCOME_RUNNING;
     }
 
+    /** Whether the work has failed while the hold was valid. */
+    boolean hasFailed() {
+        return outcome.get() == JobOutcome.JOB_OUTCOME_FAILED;
+    }
+
     /** Whether the drop has to wait for the current thread. */
     boolean isInside() {
         return listeners.isCurrent() || isRunning() && Thread.currentThread().equals(worker);
+    }
+
+    /** Whether the work has called {@code System.exit}, and so will never return. */
+    boolean isExiting() {
+        Thread thread = worker;
+        return thread != null && Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
     /** Returns what a drop reports. Work that has outlasted its signal by one TTL is lost. */
@@ -124,6 +150,8 @@ final class RunRequest {
         if (granted.completeExceptionally(new CoordinationException(Status.Code.ABORTED,
                 ErrorReason.ERROR_REASON_CLAIM_LOST, why))) {
             end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
+        } else if (!isRun()) {
+            notifyListeners(new Loss(Loss.Kind.MOVED, why)); // the hold stays valid, however long it takes
         } else if (!lost.isDone()) {
             signalledNanos = client.time().nanos();
             stopped = true;
@@ -133,7 +161,7 @@ final class RunRequest {
 
     /** See {@link Run#stoppingFor}. */
     long stoppingNanos() {
-        JobStream own = stream;
+        HoldStream own = stream;
         return own == null || !stopped || !isRunning() || ended.isDone()
                 ? 0
                 : Math.max(0,
@@ -149,9 +177,9 @@ final class RunRequest {
         }
     }
 
-    /** Returns the remaining guarantee of the run, and notices if it has ended. */
+    /** Returns the remaining guarantee of the hold, and notices if it has ended. */
     long leftNanos() {
-        JobStream own = stream;
+        HoldStream own = stream;
         if (own == null || !isRunning()) {
             return 0;
         }
@@ -162,14 +190,35 @@ final class RunRequest {
         return lost.isDone() ? 0 : leftNanos;
     }
 
+    /** Adds a listener for the first loss or move. Listeners are called in the order of these calls. */
     synchronized void onLost(Consumer<Loss> listener) {
-        Futures.whenDone(lost, (loss, never) -> listeners.add(() -> listener.accept(lost.join())));
+        Loss why = notice;
+        if (why == null) {
+            waitingListeners.add(listener);
+        } else {
+            listeners.add(() -> listener.accept(why));
+        }
+    }
+
+    private synchronized void notifyListeners(Loss why) {
+        if (notice == null && isRunning()) {
+            notice = why;
+            waitingListeners.forEach(this::onLost);
+            waitingListeners.clear();
+        }
     }
 
     /** Notifies the work, which then keeps the lock for at most one TTL. */
     synchronized void signal(Loss loss) {
-        JobStream own = stream;
-        if (own != null && isRunning() && lost.complete(loss)) {
+        if (isRunning() && lost.complete(loss)) {
+            notifyListeners(loss);
+            dropWithinTtl();
+        }
+    }
+
+    private void dropWithinTtl() {
+        HoldStream own = stream;
+        if (own != null) {
             Future<?> overdue = client.loop().schedule(this::drop, own.ttlNanos);
             Futures.whenDone(removed, (nothing, never) -> overdue.cancel(false));
         }
@@ -180,11 +229,20 @@ final class RunRequest {
         if (!outcome.compareAndSet(JobOutcome.JOB_OUTCOME_RUNNING, reported)) {
             return;
         }
-        if (lost.isDone() && !listeners.isCurrent()) {
+        if (notice != null && !listeners.isCurrent()) {
+            if (!lost.isDone()) {
+                dropWithinTtl(); // after a move, a listener that hangs would keep the shard forever
+            }
             listeners.add(() -> client.loop().execute(this::drop));
         } else {
             client.loop().execute(this::drop);
         }
+    }
+
+    /** Drops a hold under which no work runs, so that no grant is handed out any more. Call on the loop. */
+    void withdraw() {
+        outcome.compareAndSet(JobOutcome.JOB_OUTCOME_RUNNING, JobOutcome.JOB_OUTCOME_NOT_STARTED);
+        drop();
     }
 
     /** Handles the last answer, or the end of the stream. Call on the loop. */
@@ -203,8 +261,17 @@ final class RunRequest {
                 .join();
     }
 
+    /** Returns the error for the outcome FAILED. */
+    static String textOf(Throwable thrown) {
+        try {
+            return String.valueOf(thrown.toString());
+        } catch (RuntimeException inMessage) {
+            return thrown.getClass().getName();
+        }
+    }
+
     private void drop() {
-        JobStream own = stream;
+        HoldStream own = stream;
         if (own != null) {
             own.drop(this);
         }

@@ -1,0 +1,141 @@
+package dev.synod.client;
+
+import dev.synod.coordination.v1.GetGroupRequest;
+import dev.synod.coordination.v1.GroupServiceGrpc;
+import dev.synod.coordination.v1.GroupSpec;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.WatchGroupRequest;
+import dev.synod.coordination.v1.WatchGroupResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replicas that all work, and share a fixed number of shards evenly. Each shard has at most one owner. The
+ * sidecar checks the settings when a replica joins. This class is immutable.
+ */
+public final class Group {
+    private final Client client;
+    private final Replicas replicas;
+    private final GroupSpec spec;
+    private final Value value;
+
+    Group(Client client, Replicas replicas, GroupSpec spec, Value value) {
+        this.client = client;
+        this.replicas = replicas;
+        this.spec = spec;
+        this.value = value;
+    }
+
+    /** Returns this group with at most 1,024 shards. Without shards, a group only lists its replicas. */
+    public Group shards(int count) {
+        return new Group(client, replicas, spec.toBuilder().setShards(count).build(), value);
+    }
+
+    /** Returns this group with a limit for the shards of this replica; the default of 0 is no limit. */
+    public Group maxShards(int atMost) {
+        return new Group(client, replicas, spec.toBuilder().setMaxShards(atMost).build(), value);
+    }
+
+    /** Returns this group with what others read of this replica, such as its address; at most 512 bytes. */
+    public Group value(Value shown) {
+        return new Group(client, replicas, spec, shown);
+    }
+
+    /**
+     * Joins the group, and runs {@code task} in the background for each shard that this replica gets, until
+     * the result or the client is closed. Exceptions of the task and later refusals are logged, and the
+     * replica continues. It also waits in the background for a sidecar that does not run yet.
+     *
+     * @throws CoordinationException if the sidecar refuses the replica, for example because of its settings
+     * @throws IllegalStateException if this group has no shards, or the client has a replica in it already
+     */
+    public Replica start(ShardTask task) {
+        requireShards();
+        return replica(task);
+    }
+
+    /**
+     * Joins a group without shards, as {@link #start} does.
+     *
+     * @throws IllegalStateException if this group has shards, or the client has a replica in it already
+     */
+    public Replica join() {
+        if (spec.getShards() != 0) {
+            throw new IllegalStateException(
+                    "the group %s has shards, which need a task; call start(task) instead of join()"
+                            .formatted(spec.getName()));
+        }
+        return replica(null);
+    }
+
+    /**
+     * Returns the shard of a key: the CRC-32 of its UTF-8, modulo the number of {@link #shards}. It is the
+     * same in all clients.
+     *
+     * @throws IllegalStateException if this group has no shards
+     */
+    public int shardOf(String key) {
+        requireShards();
+        return GroupView.shardOf(key, spec.getShards());
+    }
+
+    /**
+     * Returns the replica that holds a shard. If this group has a number of {@link #shards}, replicas with
+     * another number do not count, because their keys differ. The read is linearizable.
+     *
+     * @throws IllegalArgumentException if the shard is negative, or not below the number of shards
+     */
+    public Optional<ReplicaView> owner(int shard) {
+        GroupView now = view();
+        return now.owner(shard, spec.getShards() == 0 ? now.shards() : spec.getShards());
+    }
+
+    /** Returns the live replicas, sorted by identity. The read is linearizable. */
+    public List<ReplicaView> replicas() {
+        return view().replicas();
+    }
+
+    /** Returns the replicas and their shards. The read is linearizable. */
+    public GroupView view() {
+        GetGroupRequest request =
+                GetGroupRequest.newBuilder().setNamespace(client.namespace()).setName(spec.getName()).build();
+        return GroupView.of(spec.getName(), Client
+                .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
+                .getGroup());
+    }
+
+    /**
+     * Calls {@code listener} with the current state of the group, and again after it has changed, one call at
+     * a time and in order, on a separate thread. The watch outlasts outages, and may skip states.
+     */
+    public Watch watch(Consumer<GroupView> listener) {
+        WatchGroupRequest request = WatchGroupRequest.newBuilder().setNamespace(client.namespace())
+                .setName(spec.getName()).setBookmarkInterval(ResumingStream.Bookmarks.RARE.interval())
+                .build();
+        return new StateWatch<WatchGroupRequest, WatchGroupResponse, GroupView>(
+                client, GroupServiceGrpc.getWatchGroupMethod(), request,
+                (before, message) -> message.hasGroup() || before == null
+                        ? GroupView.of(spec.getName(), message.getGroup())
+                        : before,
+                listener).opened();
+    }
+
+    @Override
+    public String toString() {
+        return "group " + spec.getName();
+    }
+
+    private Replica replica(@Nullable ShardTask task) {
+        return replicas.join(HoldRequest.Hold.newBuilder().setGroup(spec).setValue(value.proto()).build(),
+                task);
+    }
+
+    private void requireShards() {
+        if (spec.getShards() <= 0) {
+            throw new IllegalStateException("the group %s has %s shards; set 1 to 1024 with shards(count)"
+                    .formatted(spec.getName(), spec.getShards()));
+        }
+    }
+}
