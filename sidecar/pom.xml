@@ -25,6 +25,7 @@
         <module>agent</module>
         <module>claim</module>
         <module>job</module>
+        <module>group</module>
         <module>api</module>
         <module>spec</module>
         <module>log</module>

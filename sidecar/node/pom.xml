@@ -34,6 +34,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-job</artifactId>
         </dependency>
+        <!-- The rules of groups. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-group</artifactId>
+        </dependency>
         <!-- The volume. -->
         <dependency>
             <groupId>dev.synod</groupId>

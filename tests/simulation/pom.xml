@@ -51,6 +51,11 @@
         <!-- Under test. -->
         <dependency>
             <groupId>dev.synod</groupId>
+            <artifactId>synod-group</artifactId>
+        </dependency>
+        <!-- Under test. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
             <artifactId>synod-storage</artifactId>
         </dependency>
         <!-- Reads the command line. -->

@@ -20,8 +20,9 @@ import java.util.TreeMap;
 final class Reference {
     private static final String PACKAGE = "synod.coordination.v1";
     private static final List<String> ORDER = List.of("session_service", "lock_service", "election_service",
-            "value_service", "hold_service", "job_service", "access_service", "overview_service",
-            "call_service", "session", "lock", "election", "value", "job", "common");
+            "value_service", "hold_service", "job_service", "group_service", "access_service",
+            "overview_service", "call_service", "session", "lock", "election", "value", "job", "group",
+            "common");
 
     private final StringBuilder page = new StringBuilder();
 

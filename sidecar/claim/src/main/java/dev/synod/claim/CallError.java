@@ -71,8 +71,13 @@ public record CallError(String code, String reason, String cause, boolean maybeA
         return kind() == Kind.NEEDS_REPAIR;
     }
 
+    /** Whether only the claim of this call has ended, so that a new one may succeed. */
+    public boolean isAboutOneClaim() {
+        return reason.equals("CLAIM_LOST") || kind() == Kind.OTHER_KIND;
+    }
+
     /** Whether the call may have taken effect, or may still do so. */
-    boolean hasUnknownOutcome() {
+    public boolean hasUnknownOutcome() {
         boolean wasTurnedAway = code.equals("UNAVAILABLE") && !reason.isEmpty(); // by a sidecar, which knows
         return maybeApplied || kind() == Kind.TEMPORARY && !wasTurnedAway || code.equals("INTERNAL");
     }

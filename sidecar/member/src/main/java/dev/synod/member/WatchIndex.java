@@ -1,5 +1,6 @@
 package dev.synod.member;
 
+import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
 import dev.synod.state.StateEvent;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class WatchIndex<W> {
     private final TreeMap<String, Group<W>> keys = new TreeMap<>();
     private final TreeMap<String, Group<W>> locks = new TreeMap<>();
     private final TreeMap<String, Group<W>> elections = new TreeMap<>();
+    private final TreeMap<String, Group<W>> replicaGroups = new TreeMap<>();
     private final TreeMap<KeyRange, Group<W>> ranges =
             new TreeMap<>(Comparator.comparing(KeyRange::from).thenComparing(KeyRange::end));
     /** The groups that have events, in the order of their first event. */
@@ -78,6 +80,7 @@ final class WatchIndex<W> {
         switch (target) {
             case WatchTarget.OfLock lock -> change(locks, lock.name(), watch, adds);
             case WatchTarget.OfElection election -> change(elections, election.name(), watch, adds);
+            case WatchTarget.OfGroup group -> change(replicaGroups, group.name(), watch, adds);
             case WatchTarget.Values values -> {
                 KeyRange range = values.range();
                 if (range.equals(KeyRange.of(range.from()))) {
@@ -120,8 +123,10 @@ final class WatchIndex<W> {
                     root = Interval.of(new ArrayList<>(ranges.entrySet()));
                 }
                 search(root, change);
+                collectForGroup(change.key(), event);
             } else if (event instanceof StateEvent.OfLock change) {
                 collect(locks.get(change.name()), event);
+                collectForGroup(change.name(), event);
             } else if (event instanceof StateEvent.OfElection change) {
                 collect(elections.get(change.name()), event);
             }
@@ -134,6 +139,19 @@ final class WatchIndex<W> {
             }
         }
         concerned.clear();
+    }
+
+    /** The number of watches of a group of replicas. */
+    int watchesOf(WatchTarget.OfGroup target) {
+        Group<W> group = replicaGroups.get(target.name());
+        return group == null ? 0 : group.watches.size();
+    }
+
+    private void collectForGroup(String name, StateEvent event) {
+        String group = replicaGroups.isEmpty() ? null : GroupNames.groupOf(name);
+        if (group != null) {
+            collect(replicaGroups.get(group), event);
+        }
     }
 
     private void search(@Nullable Interval<W> node, StateEvent.OfValue change) {

@@ -25,4 +25,11 @@ public sealed interface WatchTarget {
      * @param name the name of the election
      */
     record OfElection(String name) implements WatchTarget {}
+
+    /**
+     * The current state of a group, now and after changes of its locks and keys. It reports no events.
+     *
+     * @param name the name of the group
+     */
+    record OfGroup(String name) implements WatchTarget {}
 }

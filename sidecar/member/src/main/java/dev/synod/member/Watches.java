@@ -25,6 +25,9 @@ final class Watches implements Part {
         boolean started;
         /** To be notified at the end of this step, with the state at that time. */
         @Nullable LongFunction<WatchNotice> shows;
+        /** For a group: whether it has changed since it was shown, and when it may be shown again. */
+        boolean isOutdated;
+        long showAtNanos = Long.MIN_VALUE;
 
         Watch(long id, WatchTarget target) {
             this.id = id;
@@ -36,7 +39,7 @@ final class Watches implements Part {
             return target instanceof WatchTarget.Values values ? values.from() : 0;
         }
 
-        /** Reports the current state of a lock or an election, and then its changes. */
+        /** Reports the current state of a lock, an election or a group, and then its changes. */
         boolean isOfState() {
             return !(target instanceof WatchTarget.Values);
         }
@@ -64,6 +67,12 @@ final class Watches implements Part {
     /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
     private static final int WATCHES_MAX = 5_120;
 
+    /**
+     * Each watch of a group gets the whole group. So the time between two messages grows with the number of
+     * these watches, by this much for each.
+     */
+    private static final long GROUP_SPACING_NANOS = 2_000_000;
+
     private final MemberContext context;
     private final Reads reads;
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
@@ -72,6 +81,8 @@ final class Watches implements Part {
     private boolean showing;
     private boolean asking;
     private long askAtNanos = Long.MAX_VALUE;
+    /** When the next outdated group is shown. */
+    private long refreshAtNanos = Long.MAX_VALUE;
     /** When the latest successful confirmation was requested. */
     private long confirmedNanos;
 
@@ -86,7 +97,7 @@ final class Watches implements Part {
 
     @Override
     public long nextDeadlineNanos() {
-        return watches.isEmpty() ? Long.MAX_VALUE : askAtNanos;
+        return watches.isEmpty() ? Long.MAX_VALUE : Math.min(askAtNanos, refreshAtNanos);
     }
 
     // ---- beginning ----------------------------------------------------------------------------------------
@@ -177,13 +188,26 @@ final class Watches implements Part {
         List<Watch> overrun = new ArrayList<>();
         started.match(applied.events(), eventsMax + 1, (watch, events) -> {
             List<StateEvent> wanted = watch.wanted(events);
-            if (wanted.size() > eventsMax) {
+            if (watch.target instanceof WatchTarget.OfGroup group) {
+                refresh(watch, group);
+            } else if (wanted.size() > eventsMax) {
                 overrun.add(watch);
             } else if (watch.shows == null && !wanted.isEmpty()) {
                 context.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
             }
         });
         overrun.forEach(watch -> end(watch, Failure.COMPACTED, applied.revision()));
+    }
+
+    /** Shows a group that has changed, now or when its last message is old enough. */
+    private void refresh(Watch watch, WatchTarget.OfGroup group) {
+        watch.isOutdated = watch.shows == null && context.nowNanos() < watch.showAtNanos;
+        if (watch.isOutdated) {
+            refreshAtNanos = Math.min(refreshAtNanos, watch.showAtNanos);
+        } else if (watch.shows == null) {
+            watch.showAtNanos = context.nowNanos() + GROUP_SPACING_NANOS * started.watchesOf(group);
+            show(watch, now -> new WatchNotice.Reset(watch.id, now));
+        }
     }
 
     /**
@@ -248,6 +272,14 @@ final class Watches implements Part {
                 }
             }
         }
+        if (context.nowNanos() >= refreshAtNanos) {
+            refreshAtNanos = Long.MAX_VALUE;
+            for (Watch watch : watches.values()) {
+                if (watch.isOutdated && watch.target instanceof WatchTarget.OfGroup group) {
+                    refresh(watch, group);
+                }
+            }
+        }
         if (context.nowNanos() >= askAtNanos) {
             askAtNanos = context.nowNanos() + context.options.bookmarkNanos();
             if (!asking) {
@@ -269,7 +301,7 @@ final class Watches implements Part {
     private void bookmark() {
         long revision = context.state().revision();
         for (Watch watch : watches.values()) {
-            if (watch.started && watch.shows == null) {
+            if (watch.started && watch.shows == null && !watch.isOutdated) {
                 context.out().tell(new WatchNotice.Bookmark(watch.id, revision));
             }
         }

@@ -468,6 +468,7 @@ public final class InMemoryCoordinator implements Coordinator {
             case WatchTarget.OfLock t -> event instanceof StateEvent.OfLock e && e.name().equals(t.name());
             case WatchTarget.OfElection t -> event instanceof StateEvent.OfElection e && e.name()
                     .equals(t.name());
+            case WatchTarget.OfGroup t -> false; // the tests of groups use real members
         };
     }
 

@@ -18,7 +18,10 @@ public record Growth(Request request, String namespace, Kind kind, long memoryBy
 
     /** Which limit applies to a command. */
     public enum Kind {
-        /** The command is small and concerns a session, a lock or an election. It may use the reserve. */
+        /**
+         * The command is small and concerns a session, a lock, an election or a replica of a group. It may
+         * use the reserve.
+         */
         KEEPS_ALIVE,
         /** The command stores data of an application. */
         DATA,

@@ -83,7 +83,8 @@ final class Quota {
         }
         boolean remembered = commit.request().isRemembered();
         long bytes = Math.max(ofBranch(commit.success(), remembered), ofBranch(commit.failure(), remembered));
-        return new Growth(commit.request(), namespace, Growth.Kind.DATA, bytes);
+        var kind = GroupNames.storesReplica(commit) ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
+        return new Growth(commit.request(), namespace, kind, bytes);
     }
 
     JobStep jobStepOf(Command command) {

@@ -3,6 +3,7 @@ package dev.synod.architecture;
 import static dev.synod.architecture.Layer.AGENT;
 import static dev.synod.architecture.Layer.BYTES;
 import static dev.synod.architecture.Layer.CLAIM;
+import static dev.synod.architecture.Layer.GROUP;
 import static dev.synod.architecture.Layer.JOB;
 import static dev.synod.architecture.Layer.MEMBER;
 import static dev.synod.architecture.Layer.PAGES;
@@ -22,9 +23,10 @@ import java.util.List;
 final class Bans {
 
     private static final EnumSet<Layer> EVERYWHERE =
-            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, SIMULATION);
+            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, GROUP,
+                    SIMULATION);
     private static final EnumSet<Layer> WHAT_DECIDES =
-            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB);
+            EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, STORAGE, MEMBER, AGENT, CLAIM, JOB, GROUP);
 
     /**
      * The command line of the simulator, and the class that distributes a walk over several threads. They
@@ -115,9 +117,11 @@ final class Bans {
             Ban.in(WHAT_DECIDES, "java.util.stream.Collectors", HASHED).of("toSet", "toMap", "groupingBy"),
 
             // The world outside.
-            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.io.*",
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB, GROUP),
+                    "java.io.*",
                     NO_IO),
-            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB), "java.nio.*",
+            Ban.in(EnumSet.of(BYTES, PAXOS, PAGES, TREE, STATE, MEMBER, AGENT, CLAIM, JOB, GROUP),
+                    "java.nio.*",
                     NO_IO)
                     .except(LITTLE_ENDIAN + "|" + FRAMING),
             Ban.in(EVERYWHERE, "java.net.*", NO_IO).except(MUTANT_COMPILER),

@@ -30,10 +30,12 @@ enum Layer {
     CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
     JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
             "java.util.regex", "java.util.stream", "java.time..", "java.math"),
+    GROUP("dev.synod.group", "dev.synod.bytes", "dev.synod.state", "dev.synod.claim", "java.lang..",
+            "java.util", "java.util.function", "java.util.regex", "java.util.stream"),
     SIMULATION("dev.synod.simulation..", "dev.synod.bytes", "dev.synod.paxos", "dev.synod.state..",
             "dev.synod.storage", "dev.synod.member..", "dev.synod.agent", "dev.synod.claim",
-            "dev.synod.job", "java..", "javax.tools", "com.sun.management", "picocli", "com.google.gson",
-            "dev.synod.repository");
+            "dev.synod.job", "dev.synod.group", "java..", "javax.tools", "com.sun.management", "picocli",
+            "com.google.gson", "dev.synod.repository");
 
     /** Several tests read the classes of a layer, and importing them takes most of their time. */
     private static final Map<Layer, JavaClasses> IMPORTED = new ConcurrentHashMap<>();

@@ -45,7 +45,8 @@ final class ModuleDependenciesTest {
                     "dev.synod.admin.v1", "dev.synod.transport.v1", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.agent", "dev.synod.log", "io.grpc",
                     "io.netty", "io.micrometer", "io.prometheus", "com.google", "org.slf4j", "javax",
-                    "jdk.net", "dev.synod.claim", "dev.synod.job", "com.sun.management", "dev.synod.bytes"),
+                    "jdk.net", "dev.synod.claim", "dev.synod.job", "dev.synod.group", "com.sun.management",
+                    "dev.synod.bytes"),
             // The basic types and the way of a call know no front end, and no other part of the process.
             new Rule("dev.synod.node.core", "dev.synod.api", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member"),

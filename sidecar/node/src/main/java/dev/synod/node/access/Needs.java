@@ -3,6 +3,7 @@ package dev.synod.node.access;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PruneJobsRequest;
+import dev.synod.state.GroupNames;
 import dev.synod.state.Limits;
 import dev.synod.state.SessionKey;
 import java.util.ArrayList;
@@ -69,6 +70,14 @@ public final class Needs {
         boolean allowed = rights.allow(verb, namespace, from, end);
         ask(verb, allowed, namespace, from,
                 allowed && names == null ? "" : " to " + stored(namespace, end, ""));
+    }
+
+    /** The call stores a value. A replica that may not hold would be given shards that it can never take. */
+    public void put(String namespace, String key) {
+        name(Verb.WRITE, namespace, key);
+        if (key.startsWith(GroupNames.PREFIX)) {
+            name(Verb.HOLD, namespace, key);
+        }
     }
 
     /** The call deletes a range or one key. */

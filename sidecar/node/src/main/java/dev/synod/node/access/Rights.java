@@ -1,6 +1,7 @@
 package dev.synod.node.access;
 
 import dev.synod.job.JobRecord;
+import dev.synod.state.GroupNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -65,16 +66,23 @@ public final class Rights {
 
     /**
      * Whether the verb is allowed for a name and for all names with this prefix. The rights for the name of a
-     * job also apply to the key of its record.
+     * job or a group also apply to the keys and locks that Synod uses for it.
      */
     public boolean allow(Verb verb, String namespace, String name) {
-        int job = name.startsWith(JobRecord.KEY_PREFIX) ? JobRecord.KEY_PREFIX.length() : 0;
+        int own = startOfOwnName(name);
         for (String prefix : prefixes[verb.ordinal()]) {
-            if (covers(prefix, namespace, name, 0) || job != 0 && covers(prefix, namespace, name, job)) {
+            if (covers(prefix, namespace, name, 0) || own != 0 && covers(prefix, namespace, name, own)) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static int startOfOwnName(String name) {
+        if (name.startsWith(JobRecord.KEY_PREFIX)) {
+            return JobRecord.KEY_PREFIX.length();
+        }
+        return name.startsWith(GroupNames.PREFIX) ? GroupNames.PREFIX.length() : 0;
     }
 
     /**

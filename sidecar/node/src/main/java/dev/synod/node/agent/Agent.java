@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
@@ -74,6 +75,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(ElectionServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(ValueServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(JobServiceGrpc.getServiceDescriptor()));
+        all.add(forwarding.service(GroupServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(AccessServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(OverviewServiceGrpc.getServiceDescriptor()));
         all.add(HoldService.of(all, common, settings, eventLoop));

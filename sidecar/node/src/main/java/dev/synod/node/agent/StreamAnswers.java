@@ -3,6 +3,7 @@ package dev.synod.node.agent;
 import com.google.protobuf.Message;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.ObserveElectionResponse;
+import dev.synod.coordination.v1.WatchGroupResponse;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.rpc.Feed;
@@ -57,6 +58,7 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
                         new Summary(m.getRevision(), m.hasState() ? 1 : m.getEventsCount());
                 case ObserveElectionResponse m ->
                         new Summary(m.getRevision(), m.hasState() ? 1 : m.getEventsCount());
+                case WatchGroupResponse m -> new Summary(m.getRevision(), m.hasGroup() ? 1 : 0);
                 case CampaignResponse m -> new Summary(m.getRevision(), 1);
                 default -> throw new IllegalArgumentException(
                         "not a message of a stream: " + message.getClass());

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One hold of a stream. It makes its calls with the rights of the client. */
-abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, JobHold {
+abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, JobHold, GroupHold, ShardHold {
     /** Longer waits have no limit, because their nanoseconds may not fit into a long. */
     private static final long WAIT_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_650);
 
@@ -97,7 +97,7 @@ abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, Jo
         return new ClaimCalls(this, stream.session().namespace(), stream.session().id(), name, owner.id());
     }
 
-    private LocalClient caller() {
+    final LocalClient caller() {
         if (!hasCalled) {
             hasCalled = true;
             client.checkNextCall(); // the token may have been replaced since an earlier hold

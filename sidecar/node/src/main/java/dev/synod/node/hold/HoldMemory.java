@@ -16,6 +16,10 @@ final class HoldMemory {
     /** Estimates for the objects of a hold without its request, and of a client without its token. */
     private static final int HOLD_BYTES = 400;
     private static final int JOB_BYTES = 900;
+    private static final int SHARD_BYTES = 700;
+    /** A replica keeps a view of its group and a plan, whose sizes depend on the number of shards. */
+    private static final int GROUP_BYTES = 8_192;
+    private static final int GROUP_BYTES_PER_SHARD = 48;
     private static final int CLIENT_BYTES = 512;
 
     private final SharedLimit.Use share;
@@ -64,8 +68,13 @@ final class HoldMemory {
 
     /** The bytes that a hold adds to the other holds of its client. */
     private static int bytes(HoldRequest.Hold request, Use others) {
-        // A job also keeps its schedule in the form that it stores.
-        int own = request.hasJob() ? JOB_BYTES + request.getJob().getSchedule().length() : HOLD_BYTES;
+        int own = switch (request.getTargetCase()) {
+            // A job also keeps its schedule in the form that it stores.
+            case JOB -> JOB_BYTES + request.getJob().getSchedule().length();
+            case GROUP -> GROUP_BYTES + GROUP_BYTES_PER_SHARD * request.getGroup().getShards();
+            case SHARD_OF -> SHARD_BYTES;
+            case LOCK, ELECTION, TARGET_NOT_SET -> HOLD_BYTES;
+        };
         return own + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);
     }
 }

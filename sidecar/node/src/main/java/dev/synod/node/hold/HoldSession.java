@@ -41,6 +41,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     private @Nullable LocalStream<?, ?> command;
     private HoldRequest.@Nullable Ping waitingPing;
     private long id;
+    private long number;
     private long ttlNanos;
     private boolean isOpen;
     private boolean isClosing;
@@ -77,6 +78,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     /** The key of the session. */
     long id() {
         return id;
+    }
+
+    long number() {
+        return number;
     }
 
     String namespace() {
@@ -177,9 +182,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
             return;
         }
         isOpen = true;
+        number = attached.getSessionNumber();
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
-                .setSessionId(id).setJobs(true).setJobControl(true);
+                .setSessionId(id).setJobs(true).setJobControl(true).setGroups(true);
         stream.send(response);
         stream.readOn();
     }

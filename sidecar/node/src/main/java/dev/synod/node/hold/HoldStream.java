@@ -5,9 +5,11 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobSpec;
+import dev.synod.group.GroupSettings;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
@@ -57,6 +59,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private final Map<Owner, Hold> byOwner = new HashMap<>();
     /** The hash codes of the last warnings. A job has a new hold for each run, but is warned only once. */
     private final ArrayDeque<Integer> warnings = new ArrayDeque<>(0);
+    private final StreamGroups groups = new StreamGroups();
     private @Nullable HoldSession session;
     private long owners;
     private long heardNanos;
@@ -89,6 +92,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     HoldSession session() {
         return Objects.requireNonNull(session, "open is the first message");
+    }
+
+    StreamGroups groups() {
+        return groups;
     }
 
     /** Whether the client has sent a message recently. */
@@ -194,9 +201,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                 request.hasElection()
                         ? candidate(request.getElection())
                         : new Owner(null, "hold-" + ++owners);
-        Hold hold = job == null
-                ? new ClaimHold(this, client, request, owner)
-                : new JobHold(this, client, request, owner, job);
+        Hold hold = switch (request.getTargetCase()) {
+            case JOB -> new JobHold(this, client, request, owner, Objects.requireNonNull(job));
+            case GROUP -> new GroupHold(this, client, request, owner);
+            case SHARD_OF -> new ShardHold(this, client, request, owner);
+            case LOCK, ELECTION, TARGET_NOT_SET -> new ClaimHold(this, client, request, owner);
+        };
         hasJobs |= job != null;
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
@@ -218,6 +228,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             if (job.hasTimeLimit()) {
                 job.getTimeLimitBuilder().setUnknownFields(none);
             }
+        }
+        if (received.hasGroup()) {
+            request.getGroupBuilder().setUnknownFields(none);
         }
         return request.build();
     }
@@ -272,21 +285,55 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                     : null;
             case JOB -> request.getShared() || hasPermits || !request.getValue().isEmpty()
                     ? invalid("job", "has one run at a time; remove shared, permits and value")
-                    : refusalOfJobName(request.getJob().getName());
-            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock, election or job");
+                    : refusalOfName("job", request.getJob().getName(), JobRecord.KEY_PREFIX.length());
+            case GROUP -> refusalOfGroup(request);
+            case SHARD_OF -> request.getShared() || hasPermits || request.hasWait()
+                    || !request.getValue().isEmpty()
+                            ? invalid("shard_of", "waits for a shard; remove shared, permits, wait and value")
+                            : refusalOfName("group", request.getShardOf(), GroupHold.NAME_ADDITION_MAX);
+            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock, election, job, group or shard_of");
         };
     }
 
-    /** The services would name the key of the record, which the client does not know. */
-    private @Nullable StatusRuntimeException refusalOfJobName(String name) {
-        Reply.Refused refused = Validity.name("job", name);
+    private @Nullable StatusRuntimeException refusalOfGroup(HoldRequest.Hold request) {
+        GroupSpec group = request.getGroup();
+        int shardsMax = GroupSettings.SHARDS_MAX;
+        if (request.getShared() || request.getPermits() > 0 || request.hasWait()) {
+            return invalid("group", "is joined without a limit in time; remove shared, permits and wait");
+        }
+        if (group.getShards() < 0 || group.getShards() > shardsMax) {
+            return invalid("shards", "is %s; allowed: 0 to %s".formatted(group.getShards(), shardsMax));
+        }
+        if (group.getMaxShards() < 0 || group.getMaxShards() > shardsMax) {
+            return invalid("max_shards",
+                    "is %s; allowed: 0 to %s".formatted(group.getMaxShards(), shardsMax));
+        }
+        if (group.getMaxShards() > 0 && group.getShards() == 0) {
+            return invalid("max_shards", "has no effect in a group without shards; set shards too");
+        }
+        if (group.getPreviousShardsList().stream()
+                .anyMatch(shard -> shard < 0 || shard >= group.getShards())) {
+            return invalid("previous_shards",
+                    "has a number outside the %s shards".formatted(group.getShards()));
+        }
+        if (request.getValue().size() > GroupSettings.VALUE_BYTES_MAX) {
+            return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
+                    "has %s bytes; allowed for a replica: at most %s".formatted(request.getValue().size(),
+                            GroupSettings.VALUE_BYTES_MAX));
+        }
+        return refusalOfName("group", group.getName(), GroupHold.NAME_ADDITION_MAX);
+    }
+
+    /** The services would name a longer key or lock, which the client does not know. */
+    private @Nullable StatusRuntimeException refusalOfName(String field, String name, int addedLength) {
+        Reply.Refused refused = Validity.name(field, name);
         if (refused != null) {
             return Errors.refused(refused);
         }
         String namespace = session().namespace().isEmpty() ? "default" : session().namespace();
-        int lengthMax = Limits.NAME_BYTES_MAX - namespace.length() - 1 - JobRecord.KEY_PREFIX.length();
+        int lengthMax = Limits.NAME_BYTES_MAX - namespace.length() - 1 - addedLength;
         return name.length() > lengthMax
-                ? invalid(ErrorReason.ERROR_REASON_NAME_INVALID, "job",
+                ? invalid(ErrorReason.ERROR_REASON_NAME_INVALID, field,
                         "has a name of %s characters; allowed in this namespace: at most %s"
                                 .formatted(name.length(), lengthMax))
                 : null;
@@ -362,7 +409,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
     }
 
-    /** Sends a warning about a job, unless the client has got it recently. */
+    /** Sends a warning about a job or a group, unless the client has got it recently. */
     void warn(String message) {
         if (!warnings.contains(message.hashCode())) {
             warnings.addFirst(message.hashCode());

@@ -2,6 +2,7 @@ package dev.synod.node.rpc;
 
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
@@ -23,7 +24,8 @@ final class HealthReport {
 
     private static final List<String> NAMES = List.of(READY, SessionServiceGrpc.SERVICE_NAME,
             LockServiceGrpc.SERVICE_NAME, ElectionServiceGrpc.SERVICE_NAME, ValueServiceGrpc.SERVICE_NAME,
-            AccessServiceGrpc.SERVICE_NAME, OverviewServiceGrpc.SERVICE_NAME, JobServiceGrpc.SERVICE_NAME);
+            AccessServiceGrpc.SERVICE_NAME, OverviewServiceGrpc.SERVICE_NAME, JobServiceGrpc.SERVICE_NAME,
+            GroupServiceGrpc.SERVICE_NAME);
 
     private final HealthStatusManager statuses = new HealthStatusManager();
 

@@ -38,16 +38,19 @@ import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
+import dev.synod.coordination.v1.GetGroupRequest;
 import dev.synod.coordination.v1.GetLeaderRequest;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.coordination.v1.ListElectionsRequest;
+import dev.synod.coordination.v1.ListGroupsRequest;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListSessionsRequest;
@@ -64,6 +67,7 @@ import dev.synod.coordination.v1.ResignRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WhoAmIRequest;
@@ -212,6 +216,20 @@ public final class Methods {
                     "`read` and `write` for the whole prefix; with `all_namespaces`, for all names",
                     (request, needs) -> needs.jobPruning(request)));
 
+    private static final List<Method> GROUPS = List.of(
+            method(GroupServiceGrpc.getGetGroupMethod(), GetGroupRequest.class,
+                    CallKind.READ, READS,
+                    "`read` for the group",
+                    (request, needs) -> needs.name(READ, request.getNamespace(), request.getName())),
+            method(GroupServiceGrpc.getListGroupsMethod(), ListGroupsRequest.class,
+                    CallKind.READ, READS,
+                    "`read` for the whole prefix",
+                    (request, needs) -> needs.prefix(READ, request.getNamespace(), request.getPrefix())),
+            method(GroupServiceGrpc.getWatchGroupMethod(), WatchGroupRequest.class,
+                    WATCH, READS,
+                    "`read` for the group",
+                    (request, needs) -> needs.name(READ, request.getNamespace(), request.getName())));
+
     private static final List<Method> VALUES = List.of(
             method(ValueServiceGrpc.getGetValueMethod(), GetValueRequest.class,
                     CallKind.READ, READS,
@@ -224,7 +242,7 @@ public final class Methods {
             method(ValueServiceGrpc.getPutValueMethod(), PutValueRequest.class,
                     COMMAND, BY_REQUEST_ID,
                     "`write` for the key; `read` or `hold` for each fence", (request, needs) -> {
-                        needs.name(WRITE, request.getNamespace(), request.getKey());
+                        needs.put(request.getNamespace(), request.getKey());
                         for (int i = 0; i < request.getFencesCount(); i++) {
                             needs.fence(request.getNamespace(), request.getFences(i));
                         }
@@ -266,7 +284,7 @@ public final class Methods {
             method(HoldServiceGrpc.getHoldMethod(), HoldRequest.class,
                     CALLS, NEVER, """
                             a known name; each hold in the stream needs `hold` for its lock or election, or \
-                            `read`, `write` and `hold` for its job""",
+                            `read`, `write` and `hold` for its job or group""",
                     (request, needs) -> {}));
 
     /** They show nothing of the state, so they need no rights. */
@@ -279,7 +297,7 @@ public final class Methods {
             .toList();
 
     private static final List<Method> ALL = Stream
-            .of(VALUES, LOCKS, ELECTIONS, JOBS, SESSIONS, ACCESS, OVERVIEW, CALL_STREAMS, PUBLIC)
+            .of(VALUES, LOCKS, ELECTIONS, JOBS, GROUPS, SESSIONS, ACCESS, OVERVIEW, CALL_STREAMS, PUBLIC)
             .flatMap(List::stream).toList();
 
     private static final Map<String, Method> BY_NAME =
@@ -340,7 +358,7 @@ public final class Methods {
 
     private static void operation(Operation operation, String namespace, Needs needs) {
         switch (operation.getOperationCase()) {
-            case PUT -> needs.name(WRITE, namespace, operation.getPut().getKey());
+            case PUT -> needs.put(namespace, operation.getPut().getKey());
             case DELETE -> needs.deletion(namespace, operation.getDelete().getRange());
             case READ -> needs.range(READ, namespace, operation.getRead().getRange());
             case OPERATION_NOT_SET -> {} // such a request is refused as malformed for every client

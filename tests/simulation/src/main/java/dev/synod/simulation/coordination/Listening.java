@@ -101,6 +101,7 @@ final class Listening {
     private List<Change> shown(StateMachine state) {
         return switch (target) {
             case WatchTarget.Values t -> List.of();
+            case WatchTarget.OfGroup t -> throw new IllegalStateException("these clients watch no group");
             case WatchTarget.OfLock t ->
                     List.of(new Change(state.appliedIndex(), t.name(), state.lock(t.name()).toString()));
             case WatchTarget.OfElection t ->

@@ -51,6 +51,7 @@ public final class NativeApi implements ServedApi {
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
         all.add(new ValueService(coordinator, calls, backlog).bindService());
         all.add(new JobService(calls).bindService());
+        all.add(new GroupService(coordinator, calls, backlog).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());
         all.add(new OverviewService(coordinator, calls, settings, connected, slowness).bindService());
         all.add(HoldService.of(all, common, settings, eventLoop));

@@ -22,6 +22,8 @@ enum Route {
     WATCH,
     /** {@code /v1/observe/{election}}, a stream. */
     OBSERVE,
+    /** {@code /v1/observe-group/{name}}, a stream. */
+    OBSERVE_GROUP,
     /** {@code /v1/{Service}/{Method}}: all unary methods. */
     METHOD;
 
@@ -32,7 +34,7 @@ enum Route {
         }
         String part = request.path().get(1);
         for (Route route : values()) {
-            if (route != METHOD && route.name().toLowerCase(Locale.ROOT).equals(part)) {
+            if (route != METHOD && route.name().toLowerCase(Locale.ROOT).replace('_', '-').equals(part)) {
                 return route;
             }
         }

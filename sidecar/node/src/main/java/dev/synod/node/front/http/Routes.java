@@ -80,6 +80,8 @@ final class Routes {
                     and wait for the response""");
             case WATCH -> noStream(request, "/v1/watch is a stream: send no further request behind it");
             case OBSERVE -> noStream(request, "/v1/observe is a stream: send no further request behind it");
+            case OBSERVE_GROUP ->
+                    noStream(request, "/v1/observe-group is a stream: send no further request behind it");
             case METHOD -> parts == 3 ? method(request) : now(nowhere());
         };
     }

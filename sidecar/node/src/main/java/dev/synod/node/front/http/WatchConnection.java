@@ -3,12 +3,16 @@ package dev.synod.node.front.http;
 import com.google.protobuf.Message;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.ObserveElectionRequest;
 import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchGroupRequest;
+import dev.synod.coordination.v1.WatchGroupResponse;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.rpc.LocalStream;
@@ -30,13 +34,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of changes as lines of JSON. {@code GET /v1/watch/{prefix}} has the pages of {@code ListValues},
  * and then the messages of {@code WatchValues} from that revision. {@code GET /v1/observe/{election}} has the
- * messages of {@code ObserveElection}. A line can have many MiB, so it is created in pieces, each when the
- * client has read the previous one.
+ * messages of {@code ObserveElection}, and {@code GET /v1/observe-group/{name}} those of {@code WatchGroup}.
+ * A line can have many MiB, so it is created in pieces, each when the client has read the previous one.
  */
 final class WatchConnection extends StreamConnection {
     /** A piece has further items while it is smaller than this. */
@@ -45,9 +50,9 @@ final class WatchConnection extends StreamConnection {
     private static final int ITEM_BYTES = 200;
 
     private final String namespace;
-    /** The prefix or the election. */
+    /** The prefix, the election or the group. */
     private final String name;
-    private final boolean isElection;
+    private final @Nullable Route route;
     private final BodyMemory memory;
     private @Nullable LocalStream<?, ?> call;
     /** Runs when the current line has been sent. */
@@ -75,14 +80,16 @@ final class WatchConnection extends StreamConnection {
                 request.authorization());
         this.namespace = request.parameter("namespace");
         this.name = request.name(2, request.path().size());
-        this.isElection = Route.of(request) == Route.OBSERVE;
+        this.route = Route.of(request);
         this.memory = memory;
     }
 
     @Override
     void begin() {
-        if (isElection) {
+        if (route == Route.OBSERVE) {
             observe();
+        } else if (route == Route.OBSERVE_GROUP) {
+            observeGroup();
         } else {
             list("");
         }
@@ -111,6 +118,25 @@ final class WatchConnection extends StreamConnection {
         // A valid name has no character that JSON must escape.
         return new Line(start + "\"state\":{\"name\":\"%s\",\"leader\":".formatted(state.getName()), items,
                 candidates, (items.size() == 1 ? candidates : "") + "]},\"events\":[]}\n");
+    }
+
+    private void observeGroup() {
+        var request = WatchGroupRequest.newBuilder().setNamespace(namespace).setName(name).build();
+        call(GroupServiceGrpc.getWatchGroupMethod(), request, message -> {
+            send(observation(message));
+            return () -> finish(new DefaultLastHttpContent());
+        });
+    }
+
+    private static Line observation(WatchGroupResponse message) {
+        if (!message.hasGroup()) {
+            return new Line(Json.of(message), List.of(), "\n");
+        }
+        Group group = message.getGroup();
+        String exceptions = group.getExceptionsList().stream().map(Json::of).collect(Collectors.joining(","));
+        return new Line("{\"revision\":\"%s\",\"group\":{\"name\":\"%s\",\"shards\":%s,\"replicas\":["
+                .formatted(message.getRevision(), group.getName(), group.getShards()),
+                group.getReplicasList(), "],\"exceptions\":[%s]}}\n".formatted(exceptions));
     }
 
     private KeyRange range() {

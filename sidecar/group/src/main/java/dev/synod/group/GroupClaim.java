@@ -1,0 +1,388 @@
+package dev.synod.group;
+
+import dev.synod.claim.Backoff;
+import dev.synod.claim.CallError;
+import dev.synod.claim.ClaimSession;
+import dev.synod.group.GroupOwner.Ending;
+import dev.synod.group.GroupOwner.Signal;
+import dev.synod.group.GroupOwner.Warning;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica of a group. All methods run on the event loop of the session. Events only change fields, and
+ * {@link #advance} then decides everything from these fields and the last view.
+ *
+ * <ol>
+ *   <li>It watches the group, and stores its record. It has joined when a view shows that record.
+ *   <li>While its number of shards is in force, it holds the shared lock of that number. It takes shards only
+ *   after a view from after that grant has shown no lock of another number. Of two numbers, the one with the
+ *   later grant sees the other, so their blocks never overlap.
+ *   <li>It queues for the shards that the {@link Plan} gives to it, and leaves the other queues.
+ *   <li>It signals a block when the planned next owner is queued, and releases the lock when the block ends.
+ *   <li>It also takes shards that have been free for long, because their planned owner may be frozen, or
+ *   unable to watch the group.
+ *   <li>To leave, it says so in its record, and hands its shards over in the same way. Then it releases the
+ *   shared lock, and deletes its record.
+ * </ol>
+ */
+public final class GroupClaim {
+    private final ClaimSession session;
+    private final GroupOwner owner;
+    private final GroupSettings settings;
+    private final String id;
+    private final Alarm alarm;
+    private final Registration registration;
+    private final Failures failures;
+    private final Shards shards;
+    private final Backoff watchBackoff = new Backoff();
+    /** The events that arrived while another one was being handled. */
+    private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
+    private boolean isHandling;
+    private boolean isStopped;
+
+    /** Cancels the watch, or the wait for the next one. */
+    private Runnable cancelWatch = () -> {};
+    /** Null before the first view. */
+    private @Nullable Outlook outlook;
+    /** Null before it has joined. */
+    private @Nullable Long joinedNanos;
+    private ReplicaState state = ReplicaState.STARTING;
+    /** Why it leaves; null while it stays. */
+    private @Nullable Ending ending;
+    private long leavingNanos;
+
+    private @Nullable LockClaim countLock;
+    /** Whether no other number of shards has been in use since the current grant of {@link #countLock}. */
+    private boolean isCleared;
+    /** The number in force about which the client was last warned, or its own. */
+    private int reportedCount;
+    /** It asks for no lock before this time. */
+    private long refusedUntilNanos;
+
+    /** The free shards that become overdue at {@link #overdueNanos}. */
+    private BitSet lingering = new BitSet();
+    private final BitSet overdue = new BitSet();
+    private long overdueNanos;
+
+    /**
+     * A view, and what follows from it for this replica.
+     *
+     * @param own null while the view lacks its record
+     * @param planned the shards that it keeps or gets; none if its number is not in force
+     */
+    private record Outlook(GroupView view, Plan plan, @Nullable Replica own, BitSet planned,
+            boolean isInForce,
+            boolean usesOtherCount) {}
+
+    /**
+     * Creates a replica that does nothing until {@link #begin}.
+     *
+     * @param id see {@link Replica#id(long, String)}
+     */
+    public GroupClaim(ClaimSession session, GroupOwner owner, GroupSettings settings, String id) {
+        this.session = session;
+        this.owner = owner;
+        this.settings = settings;
+        this.id = id;
+        this.alarm = new Alarm(session, () -> handle(() -> {}));
+        this.registration = new Registration(session, owner, this::handle, this::refused);
+        this.failures = new Failures(settings.shardCount());
+        this.shards = new Shards(settings, owner, this::request, failures, alarm);
+        this.reportedCount = settings.shardCount();
+        this.refusedUntilNanos = session.nowNanos();
+        this.overdueNanos = session.nowNanos();
+    }
+
+    // ---- from the owner and the session -------------------------------------------------------------------
+
+    /** Joins the group. */
+    public void begin() {
+        handle(this::watch);
+    }
+
+    /** The client has asked for a further shard. */
+    public void asked() {
+        handle(() -> {});
+    }
+
+    /** The block that was started with this token has ended. */
+    public void ended(int shard, long token, BlockEnd end) {
+        handle(() -> shards.ended(shard, token, end,
+                outlook == null ? 0 : outlook.plan.failuresElsewhere(shard, id)));
+    }
+
+    /** Gives the shards away, and leaves the group when their blocks have ended. */
+    public void leave() {
+        handle(() -> leave(new Ending.Dropped()));
+    }
+
+    /** Whether it has begun to leave, and takes no further shard. */
+    public boolean isLeaving() {
+        return ending != null;
+    }
+
+    /** The session has reported the loss of a grant of one of its locks. */
+    public void lost(GroupLock lock, long ofToken) {
+        handle(() -> {
+            LockClaim claim = lock.isShared() ? countLock : shards.lockOf(lock.shard());
+            if (claim != null) {
+                claim.noticeLoss(ofToken);
+            }
+        });
+    }
+
+    /** See {@link dev.synod.claim.Claim#reattached}. */
+    public void reattached() {
+        handle(() -> locks().forEach(LockClaim::reattached));
+    }
+
+    /** Stops a replica whose session ends. This releases nothing. */
+    public void stop() {
+        isStopped = true;
+        alarm.stop();
+        cancelWatch.run();
+        registration.stop();
+        locks().forEach(LockClaim::stop);
+    }
+
+    private List<LockClaim> locks() {
+        List<LockClaim> locks = new ArrayList<>(shards.locks());
+        if (countLock != null) {
+            locks.add(countLock);
+        }
+        return locks;
+    }
+
+    /** Handles one event at a time, because the owner and its calls may answer before they return. */
+    private void handle(Runnable event) {
+        if (isStopped) {
+            return;
+        }
+        events.add(event);
+        if (isHandling) {
+            return;
+        }
+        isHandling = true;
+        try {
+            while (!events.isEmpty() && !isStopped) {
+                events.remove().run();
+                if (events.isEmpty() && !isStopped) {
+                    advance();
+                }
+            }
+        } finally {
+            isHandling = false;
+            events.clear();
+        }
+        if (isStopped) {
+            stop(); // the owner may have ended the session while calls were being started
+        }
+    }
+
+    // ---- views and errors ---------------------------------------------------------------------------------
+
+    private void watch() {
+        cancelWatch =
+                owner.watch(view -> handle(() -> seen(view)), error -> handle(() -> watchFailed(error)));
+    }
+
+    private void seen(GroupView view) {
+        watchBackoff.reset();
+        var plan = new Plan(view);
+        Replica own = view.replica(id);
+        boolean isInForce = plan.shardCount() == settings.shardCount();
+        outlook = new Outlook(view, plan, own, plan.shardsOf(id), isInForce,
+                view.usesOtherCount(settings.shardCount()));
+        registration.seen(view.revision(), own == null ? null : own.record());
+        BitSet unclaimed = plan.unclaimed();
+        lingering.and(unclaimed);
+        overdue.and(unclaimed);
+        if (joinedNanos == null && view.isFullFor(id)) {
+            leave(new Ending.Full());
+        } else if (joinedNanos == null && own != null && ending == null) {
+            joinedNanos = session.nowNanos();
+            owner.joined(own.joinRevision());
+        }
+    }
+
+    private void watchFailed(CallError error) {
+        // In an upgrade, an agent can move to a member that is too old. The blocks do not depend on the watch.
+        boolean isOfOldMember = error.code().equals("UNIMPLEMENTED") && outlook != null;
+        if (!error.isTemporary() && !isOfOldMember) {
+            refused(error);
+        }
+        cancelWatch = session.schedule(watchBackoff.nanos(session.random()), () -> handle(this::watch));
+    }
+
+    private void refused(CallError error) {
+        refusedUntilNanos = session.nowNanos() + Timing.REFUSED_NANOS;
+        if (error.needsRepair()) {
+            owner.warn(new Warning.Delayed(error));
+        } else if (!error.isAboutOneClaim()) {
+            leave(new Ending.Failed(error));
+        }
+    }
+
+    private void leave(Ending why) {
+        if (ending == null) {
+            ending = why;
+            leavingNanos = session.nowNanos();
+        }
+    }
+
+    private LockClaim request(GroupLock lock) {
+        return new LockClaim(session, owner, lock, this::handle, this::refused).request();
+    }
+
+    // ---- decisions ----------------------------------------------------------------------------------------
+
+    private void advance() {
+        if (outlook != null) {
+            state = nextState(outlook);
+            checkCount(outlook);
+            BitSet wanted = wantedShards(outlook);
+            shards.advance(new CurrentWishes(outlook, wanted));
+            if (!wanted.isEmpty() && alarm.hasPassed(refusedUntilNanos)) {
+                shards.request(wanted);
+            }
+            keepCountLock(outlook);
+            failures.forget(outlook.plan, alarm);
+            registration.keep(ending != null && holdsNothing() ? null : record(), alarm);
+        }
+        if (ending != null && holdsNothing() && registration.isGone() && !isStopped) {
+            stop();
+            owner.ended(ending);
+        }
+    }
+
+    private boolean holdsNothing() {
+        return shards.isEmpty() && countLock == null;
+    }
+
+    private ReplicaRecord record() {
+        // Later, its previous shards would only be in the way of a replica that returns with newer ones.
+        boolean isReturning = state == ReplicaState.STARTING || state == ReplicaState.NEW;
+        return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,
+                failures.failed(),
+                failures.error(), shards.stuck());
+    }
+
+    private ReplicaState nextState(Outlook now) {
+        if (ending != null) {
+            return ReplicaState.LEAVING;
+        }
+        if (hasBeenInGroup(Timing.SETTLE_NANOS)) {
+            return ReplicaState.SETTLED;
+        }
+        // After an outage, the other replicas in the view may belong to sessions that are about to end.
+        boolean mayFollowOthers = settings.previous().isEmpty() && now.view.hasStarted();
+        return state == ReplicaState.NEW || mayFollowOthers || hasBeenInGroup(Timing.START_NANOS)
+                ? ReplicaState.NEW
+                : ReplicaState.STARTING;
+    }
+
+    private boolean hasBeenInGroup(long nanos) {
+        return joinedNanos != null && alarm.hasPassed(joinedNanos + nanos);
+    }
+
+    private void checkCount(Outlook now) {
+        if (countLock == null || countLock.state() != LockClaim.State.HELD) {
+            isCleared = false;
+        } else if (now.view.revision() >= countLock.token() && !now.usesOtherCount) {
+            isCleared = true;
+        }
+        int inForce = now.plan.shardCount();
+        if (now.own != null && ending == null && settings.shardCount() != 0 && inForce != reportedCount) {
+            reportedCount = inForce;
+            if (!now.isInForce) {
+                owner.warn(new Warning.OtherCount(inForce));
+            }
+        }
+    }
+
+    private boolean takesShards(Outlook now) {
+        return joinedNanos != null && ending == null && settings.shardCount() != 0 && now.isInForce;
+    }
+
+    private void keepCountLock(Outlook now) {
+        if (countLock != null && countLock.state() == LockClaim.State.GONE) {
+            countLock = null;
+        }
+        if (countLock != null && !takesShards(now) && shards.isEmpty()) {
+            countLock.withdraw();
+        } else if (countLock == null && takesShards(now) && !now.usesOtherCount
+                && alarm.hasPassed(refusedUntilNanos)) {
+            countLock = request(new GroupLock(settings.shardCount(), GroupLock.NO_SHARD));
+        }
+    }
+
+    private BitSet wantedShards(Outlook now) {
+        var wanted = new BitSet();
+        if (!takesShards(now) || !isCleared) {
+            lingering.clear();
+            overdue.clear();
+            return wanted;
+        }
+        wanted.or(now.planned);
+        if (state == ReplicaState.STARTING) {
+            wanted.and(settings.previous());
+        } else {
+            findOverdueShards(now);
+            wanted.or(overdue);
+        }
+        return wanted;
+    }
+
+    private void findOverdueShards(Outlook now) {
+        if (lingering.isEmpty() || alarm.hasPassed(overdueNanos)) {
+            overdue.or(lingering);
+            lingering = now.plan.unclaimed();
+            overdueNanos = session.nowNanos() + Timing.OVERDUE_NANOS;
+            if (!lingering.isEmpty()) {
+                alarm.ringAt(overdueNanos);
+            }
+        }
+    }
+
+    private final class CurrentWishes implements Shards.Wishes {
+        private final Outlook now;
+        private final BitSet wanted;
+
+        CurrentWishes(Outlook now, BitSet wanted) {
+            this.now = now;
+            this.wanted = wanted;
+        }
+
+        @Override
+        public boolean mayStart() {
+            return takesShards(now) && isCleared;
+        }
+
+        /** A view can show the grant before its answer arrives, and may already plan the next move. */
+        @Override
+        public boolean isWanted(int shard) {
+            return wanted.get(shard) || mayStart() && now.own != null && now.own.held().get(shard);
+        }
+
+        @Override
+        public @Nullable Signal reasonToGo(int shard, long token) {
+            if (ending != null) {
+                boolean mayGo = !now.isInForce || now.plan.isReadyToLeave(shard)
+                        || alarm.hasPassed(leavingNanos + Timing.SUCCESSOR_NANOS);
+                return mayGo ? Signal.LEAVING : null;
+            }
+            // Without its own record, a view does not count its vote, and plans as if it were leaving.
+            if (now.own == null || now.view.revision() < token) {
+                return null;
+            }
+            if (!now.isInForce) {
+                return Signal.OTHER_COUNT;
+            }
+            return now.own.held().get(shard) && now.plan.isReadyToMove(shard) ? Signal.BALANCE : null;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package dev.synod.group;
+
+import dev.synod.state.Claimant;
+import dev.synod.state.GroupNames;
+import dev.synod.state.Holder;
+import dev.synod.state.KeyRange;
+import dev.synod.state.KeyValue;
+import dev.synod.state.LockView;
+import dev.synod.state.Session;
+import dev.synod.state.StateMachine;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Builds the view of a group from the keys and locks in the state of a member. */
+public final class GroupReader {
+    /** Replicas that join at the same moment can exceed their limit for a short time. */
+    private static final int RECORDS_MAX = 2 * GroupSettings.REPLICAS_MAX;
+    /** Enough for two numbers of shards, of which the second has only begun by mistake. */
+    private static final int LOCKS_MAX = 2 * GroupSettings.SHARDS_MAX;
+
+    private final StateMachine state;
+    private final String group;
+    /** By id and number of shards. A claim under another number than in the record is a stranger's. */
+    private final TreeMap<String, Found> found = new TreeMap<>();
+
+    private static final class Found {
+        final Replica replica;
+        boolean usesCount;
+
+        Found(Replica replica) {
+            this.replica = replica;
+        }
+
+        Replica complete() {
+            return new Replica(replica.id(), replica.identity(), replica.joinRevision(), replica.record(),
+                    replica.held(), replica.awaited(), usesCount);
+        }
+    }
+
+    private GroupReader(StateMachine state, String group) {
+        this.state = state;
+        this.group = group;
+    }
+
+    /** Reads the group that has this name, with its namespace. */
+    public static GroupView read(StateMachine state, String group) {
+        var reader = new GroupReader(state, group);
+        reader.readRecords();
+        reader.readLocks(GroupLock.COUNT);
+        reader.readLocks(GroupLock.SHARD);
+        List<Replica> replicas = reader.found.values().stream().map(Found::complete)
+                .sorted(Comparator.comparing(Replica::identity)).toList();
+        return new GroupView(state.revision(), replicas);
+    }
+
+    private void readRecords() {
+        String prefix = GroupNames.stored(group, GroupNames.REPLICA);
+        for (KeyValue value : state.firstValues(numbered(prefix), RECORDS_MAX, GroupNames.RECORD_BYTES_MAX)) {
+            String id = value.key().substring(prefix.length());
+            ReplicaRecord record = ReplicaRecord.decode(value.value());
+            // A key that no session deletes would be a replica that gets shards for ever, and never takes them.
+            boolean isBound = id.startsWith(Replica.id(value.session(), "")) && value.session() != 0;
+            if (record != null && isBound && !id.contains("/")) {
+                found.put(id + ' ' + record.settings().shardCount(),
+                        newReplica(id, value.session(), value.createRevision(), record));
+            }
+        }
+    }
+
+    private void readLocks(String kind) {
+        String prefix = GroupNames.stored(group, kind);
+        for (String name : state.locks(numbered(prefix), LOCKS_MAX)) {
+            GroupLock lock = name.indexOf('/', prefix.length()) < 0 ? GroupLock.parse(name) : null;
+            if (lock != null) {
+                add(lock, state.lock(name));
+            }
+        }
+    }
+
+    /** The names in which a digit follows the prefix. Most groups with a longer name are outside this range. */
+    private static KeyRange numbered(String prefix) {
+        return new KeyRange(prefix + '0', prefix + (char) ('9' + 1));
+    }
+
+    private void add(GroupLock lock, LockView claims) {
+        for (Holder holder : claims.holders()) {
+            Found owner = replicaOf(holder.claimant(), lock.shardCount());
+            owner.usesCount = true;
+            if (!lock.isShared()) {
+                owner.replica.held().set(lock.shard());
+            }
+        }
+        if (!lock.isShared() && !claims.queue().isEmpty()) {
+            replicaOf(claims.queue().getFirst().claimant(), lock.shardCount()).replica.awaited()
+                    .set(lock.shard());
+        }
+    }
+
+    private Found replicaOf(Claimant claimant, int shardCount) {
+        String id = Replica.id(claimant.session(), claimant.owner());
+        return found.computeIfAbsent(id + ' ' + shardCount,
+                absent -> newReplica(id, claimant.session(), 0, ReplicaRecord.ofStranger(shardCount)));
+    }
+
+    private Found newReplica(String id, long number, long joinRevision, ReplicaRecord record) {
+        Session session = state.session(number);
+        return new Found(new Replica(id, session == null ? "" : session.identity(), joinRevision, record,
+                new BitSet(), new BitSet(), false));
+    }
+}

@@ -1,0 +1,65 @@
+package dev.synod.group;
+
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a replica publishes about itself, in a key that ends with its session. Later releases may append
+ * fields, which this one ignores.
+ *
+ * @param failed the shards whose work has recently failed at this replica
+ * @param error the error of the last of these failures
+ * @param stuck the shards whose blocks ignore their signal
+ */
+public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet failed, String error,
+        BitSet stuck) {
+    private static final int FORMAT = 1;
+    private static final int ERROR_BYTES_MAX = 256;
+
+    /** Stands for a claimant without a record, whose shards others should take over. */
+    static ReplicaRecord ofStranger(int shardCount) {
+        return new ReplicaRecord(new GroupSettings(shardCount, 0, Bytes.EMPTY, new BitSet()),
+                ReplicaState.LEAVING, new BitSet(), "", new BitSet());
+    }
+
+    Bytes encode() {
+        var out = new ByteWriter(64);
+        out.writeByte(FORMAT);
+        out.writeByte(state.ordinal());
+        out.writeNaturalInt(settings.shardCount());
+        out.writeNaturalInt(settings.maxShards());
+        out.writeSizedBytes(settings.value());
+        out.writeSizedBytes(Bytes.of(settings.previous().toByteArray()));
+        out.writeSizedBytes(Bytes.of(failed.toByteArray()));
+        out.writeText(error, ERROR_BYTES_MAX);
+        out.writeSizedBytes(Bytes.of(stuck.toByteArray()));
+        return Bytes.of(out.toArray());
+    }
+
+    /** Returns null if the value is not a record. Any client with the right to write can store such a value. */
+    static @Nullable ReplicaRecord decode(Bytes value) {
+        try {
+            var in = new ByteReader(value.array());
+            int format = in.readByte();
+            int state = in.readByte();
+            if (format != FORMAT || state < 0 || state >= ReplicaState.values().length) {
+                return null;
+            }
+            int count = in.readNaturalInt();
+            var settings = new GroupSettings(count, in.readNaturalInt(), in.readSizedBytes(),
+                    readShards(in, count));
+            return new ReplicaRecord(settings, ReplicaState.values()[state], readShards(in, count),
+                    in.readText(ERROR_BYTES_MAX), readShards(in, count));
+        } catch (MalformedException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static BitSet readShards(ByteReader in, int count) {
+        return BitSet.valueOf(in.readSizedBytes().array()).get(0, count);
+    }
+}

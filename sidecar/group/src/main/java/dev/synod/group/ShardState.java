@@ -1,0 +1,19 @@
+package dev.synod.group;
+
+/** What people see of a shard, with the least serious state first. */
+public enum ShardState {
+    RUNNING,
+    /** It has no owner, because all replicas have as many shards as they may. */
+    NO_CAPACITY,
+    MOVING,
+    /** It has no owner, because the replicas wait for each other. */
+    STARTING,
+    /** Its block ignores the signal. */
+    STUCK,
+    /** It has no owner, because work under another number of shards has not ended. */
+    RESHARDING,
+    /** Its work has recently failed at its owner. */
+    FAILING,
+    /** It has no owner, although a replica could take it. */
+    UNCLAIMED
+}

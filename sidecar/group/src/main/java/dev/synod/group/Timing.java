@@ -1,0 +1,26 @@
+package dev.synod.group;
+
+/** The delays of a replica, except for those after a failure. None of them matters for safety. */
+public final class Timing {
+    static final long SECOND_NANOS = 1_000_000_000;
+
+    /** How long the first replicas of a group wait for the others. */
+    public static final long START_NANOS = 3 * SECOND_NANOS;
+
+    /** How long a replica is in the group before it takes shards from others. */
+    public static final long SETTLE_NANOS = 10 * SECOND_NANOS;
+
+    /** How long a block may continue after its signal, or not start at all, before that is reported. */
+    public static final long STUCK_NANOS = 10 * SECOND_NANOS;
+
+    /** How long a replica that leaves waits for successors before it signals its blocks anyway. */
+    public static final long SUCCESSOR_NANOS = SECOND_NANOS;
+
+    /** After one to two times this, any replica takes a free shard that the planned one has not taken. */
+    public static final long OVERDUE_NANOS = 5 * SECOND_NANOS;
+
+    /** How long a replica does not ask for locks after the cluster has refused one. */
+    static final long REFUSED_NANOS = SECOND_NANOS;
+
+    private Timing() {}
+}

@@ -1,0 +1,116 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.coordination.v1.GetGroupRequest;
+import dev.synod.coordination.v1.GetGroupResponse;
+import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupServiceGrpc;
+import dev.synod.coordination.v1.ListGroupsRequest;
+import dev.synod.coordination.v1.ListGroupsResponse;
+import dev.synod.coordination.v1.WatchGroupRequest;
+import dev.synod.coordination.v1.WatchGroupResponse;
+import dev.synod.member.Consistency;
+import dev.synod.member.WatchTarget;
+import dev.synod.node.core.Coordinator;
+import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.state.StateEvent;
+import dev.synod.state.StateMachine;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.List;
+
+/** The service that shows groups. Their replicas run in streams of {@code Hold}. */
+final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
+    /** A page ends after the group that exceeds this size, which also limits the time to build it. */
+    private static final int PAGE_BYTES = 32 << 10;
+
+    private final Coordinator coordinator;
+    private final UnaryCalls calls;
+    private final Backlog backlog;
+
+    GroupService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
+        this.coordinator = coordinator;
+        this.calls = calls;
+        this.backlog = backlog;
+    }
+
+    @Override
+    public void getGroup(GetGroupRequest request, StreamObserver<GetGroupResponse> out) {
+        calls.answer(out, fields -> {
+            String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
+            fields.check();
+            return calls.read(Consistency.linearizable(), state -> GetGroupResponse.newBuilder()
+                    .setGroup(new StoredGroups(state).view(name, request.getName()))
+                    .setRevision(state.revision()).build());
+        });
+    }
+
+    @Override
+    public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
+        calls.answer(out, fields -> {
+            Namespace namespace = fields.namespace(request.getNamespace());
+            String prefix = request.getPrefix().isEmpty()
+                    ? namespace.stored("")
+                    : fields.name(namespace, "prefix", request.getPrefix());
+            int size = fields.pageSize(request.getPageSize());
+            Page page = fields.page(request.getPageToken(), "groups " + prefix);
+            fields.check();
+            return calls.read(Consistency.linearizable(),
+                    state -> page(state, prefix, page == null ? "" : page.after(), size));
+        });
+    }
+
+    private static ListGroupsResponse page(StateMachine state, String prefix, String after, int size) {
+        var groups = new StoredGroups(state);
+        Namespace namespace = Namespace.of(prefix);
+        var response = ListGroupsResponse.newBuilder().setRevision(state.revision());
+        List<String> names = groups.names(prefix, after, size + 1);
+        int bytes = 0;
+        for (int i = 0; i < names.size(); i++) {
+            if (i == size || bytes > PAGE_BYTES) {
+                response.setNextPageToken(new Page(0, names.get(i - 1)).token("groups " + prefix));
+                break;
+            }
+            Group group = groups.view(names.get(i), namespace.shown(names.get(i)));
+            bytes += group.getSerializedSize();
+            if (group.getReplicasCount() > 0) {
+                response.addGroups(group);
+            }
+        }
+        return response.build();
+    }
+
+    @Override
+    public void watchGroup(WatchGroupRequest request, StreamObserver<WatchGroupResponse> out) {
+        Watch.open((ServerCallStreamObserver<WatchGroupResponse>) out, backlog, coordinator, () -> {
+            var fields = calls.fields();
+            String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
+            Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
+            fields.check();
+            return new Watch.Plan<>(new WatchTarget.OfGroup(name), new GroupWords(name, backlog),
+                    fields.keyFilter(), bookmarks);
+        });
+    }
+
+    /** The messages of a watch of one group. All its watches share the message of one state. */
+    private record GroupWords(String name, Backlog backlog) implements Watch.Words<WatchGroupResponse> {
+        @Override
+        public WatchGroupResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
+            return backlog.worded(this, state.appliedIndex(), List.of(), () -> WatchGroupResponse.newBuilder()
+                    .setGroup(new StoredGroups(state).view(name, Namespace.of(name).shown(name)))
+                    .setRevision(revision).build());
+        }
+
+        @Override
+        public WatchGroupResponse changes(StateMachine state, long revision, Iterable<StateEvent> events,
+                SessionKeyFilter keyFilter) {
+            throw new IllegalStateException("a watch of a group gets no events");
+        }
+
+        @Override
+        public WatchGroupResponse bookmark(long revision) {
+            return WatchGroupResponse.newBuilder().setRevision(revision).build();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.synod.state;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of the locks and keys of a group: {@code _synod-group/NAME/PART}, where only the name may contain
+ * a slash. Applying a command does not depend on them, so releases may differ in how they treat these names.
+ */
+public final class GroupNames {
+    /** The beginning of these names within a namespace. */
+    public static final String PREFIX = "_synod-group/";
+
+    /** The beginning of the part of a key that is bound to the session of a replica. */
+    public static final String REPLICA = "replica-";
+
+    /** The record of a replica is never larger. */
+    public static final int RECORD_BYTES_MAX = 1_280;
+
+    private GroupNames() {}
+
+    /** Whether a lock or key, with its namespace, belongs to a group. */
+    public static boolean isOfGroup(String stored) {
+        int slash = stored.indexOf('/');
+        return slash >= 0 && stored.startsWith(PREFIX, slash + 1)
+                && stored.lastIndexOf('/') > slash + 1 + PREFIX.length();
+    }
+
+    /** The group of a lock or key, both with their namespace; null if it belongs to none. */
+    public static @Nullable String groupOf(String stored) {
+        if (!isOfGroup(stored)) {
+            return null;
+        }
+        int start = stored.indexOf('/') + 1;
+        return stored.substring(0, start)
+                + stored.substring(start + PREFIX.length(), stored.lastIndexOf('/'));
+    }
+
+    /** The name of a lock or key of a group, both with their namespace. */
+    public static String stored(String group, String part) {
+        int start = group.indexOf('/') + 1;
+        return group.substring(0, start) + PREFIX + group.substring(start) + '/' + part;
+    }
+
+    /**
+     * Whether a commit only stores the record of a replica. Like a lock, that is small and ends with its
+     * session, and a failover needs it.
+     */
+    static boolean storesReplica(Command.Commit commit) {
+        return commit.failure().isEmpty() && commit.success().size() == 1
+                && commit.success().getFirst() instanceof Operation.Put put && put.session() != 0
+                && put.value().length() <= RECORD_BYTES_MAX && isOfGroup(put.key());
+    }
+}
