@@ -116,7 +116,9 @@ class Run:
     async def _test(self, program: Path) -> None:
         log = self.logs / f"{program.name}.log"
         environment = self.cluster.environment(self.cluster.home, program.name)
-        process = start([program], log, env={**environment, "SYNODCTL": str(self.options.programs / "synodctl")})
+        environment["SYNODCTL"] = str(self.options.programs / "synodctl")
+        environment["AGENT_HTTP_ENDPOINT"] = self.cluster.agent.http
+        process = start([program], log, env=environment)
         status = await asyncio.to_thread(process.wait, TEST_SECONDS_MAX)
         require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
 

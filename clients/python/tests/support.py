@@ -1,10 +1,14 @@
+import json
 import os
+import queue
 import socket
 import subprocess
 import sys
 import threading
 import time
 from contextlib import suppress
+
+from synod_client import Client
 
 PATIENCE = 60
 
@@ -77,3 +81,55 @@ class Proxy:
                     target.sendall(data)
             if source not in self._silent:
                 target.shutdown(socket.SHUT_RDWR)
+
+
+class Script:
+    """A sidecar that answers only `open` and `ping` by itself."""
+
+    def __init__(self, ttl=3600, **opened):
+        self.requests, self.pings, self.opened = queue.Queue(), 0, opened
+        self._listener = socket.create_server(("127.0.0.1", 0))
+        self.client = Client(f"127.0.0.1:{self._listener.getsockname()[1]}", ttl=ttl, timeout=PATIENCE)
+        threading.Thread(target=self._serve, daemon=True).start()
+
+    def _serve(self):
+        self._socket = self._listener.accept()[0]
+        with self._listener, self._socket, self._socket.makefile("rb") as lines, suppress(OSError):
+            while lines.readline().strip():
+                pass
+            self._socket.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: synod-hold\r\n\r\n")
+            for message in map(json.loads, lines):
+                if "open" in message:
+                    self.send(opened=self.opened)
+                elif ping := message.get("ping"):
+                    self.send(pong={**ping, "guaranteedFor": "3600s"})
+                    self.pings += 1
+                elif "close" in message:
+                    return
+                else:
+                    self.requests.put(message)
+
+    def send(self, **message):
+        self._socket.sendall(json.dumps(message).encode() + b"\n")
+
+    def hold(self):
+        return self.requests.get(timeout=PATIENCE)["hold"]["id"]
+
+    def grant(self, id, attempt=1):
+        self.send(granted={"id": id, "fencingToken": id, "planned": "1970-01-01T00:01:00Z", "attempt": attempt})
+        return id
+
+    def expect_drop(self, id, outcome):
+        assert self.requests.get(timeout=PATIENCE) == {"drop": {"id": id, "outcome": f"JOB_OUTCOME_{outcome}"}}
+
+    def end(self, id, reason="DROPPED", code="OK"):
+        self.send(ended={"id": id, "reason": reason, "code": code, "message": ""})
+
+    def confirm(self, id, outcome):
+        self.expect_drop(id, outcome)
+        self.end(id)
+
+    def assert_still_open(self, closing):
+        before = self.pings
+        until(lambda: self.pings > before + 1)
+        assert not closing.done()

@@ -1,9 +1,6 @@
 """Scheduled jobs, with a real sidecar, and with one that answers only `open` and `ping` by itself."""
 
 import asyncio
-import json
-import queue
-import socket
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -11,67 +8,17 @@ from contextlib import suppress
 from datetime import datetime, timezone
 
 import pytest
-from support import PATIENCE, run, until
+from support import PATIENCE, Script, run
 
-from synod_client import Client, InvalidArgument, LockLost, SynodError
+from synod_client import InvalidArgument, LockLost, SynodError
 
 # Its last time is due for a new job, and the next one is almost never during a test.
 YEARLY = "@every 8760h"
 
 
-class Script:
-    def __init__(self):
-        self.requests, self.pings, self.has_jobs = queue.Queue(), 0, True
-        self._listener = socket.create_server(("127.0.0.1", 0))
-        self.client = Client(f"127.0.0.1:{self._listener.getsockname()[1]}", ttl=3600, timeout=PATIENCE)
-        threading.Thread(target=self._serve, daemon=True).start()
-
-    def _serve(self):
-        self._socket = self._listener.accept()[0]
-        with self._listener, self._socket, self._socket.makefile("rb") as lines, suppress(OSError):
-            while lines.readline().strip():
-                pass
-            self._socket.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: synod-hold\r\n\r\n")
-            for message in map(json.loads, lines):
-                if "open" in message:
-                    self.send(opened={"jobs": self.has_jobs})
-                elif ping := message.get("ping"):
-                    self.send(pong={**ping, "guaranteedFor": "3600s"})
-                    self.pings += 1
-                elif "close" in message:
-                    return
-                else:
-                    self.requests.put(message)
-
-    def send(self, **message):
-        self._socket.sendall(json.dumps(message).encode() + b"\n")
-
-    def hold(self):
-        return self.requests.get(timeout=PATIENCE)["hold"]["id"]
-
-    def grant(self, id, attempt=1):
-        self.send(granted={"id": id, "fencingToken": id, "planned": "1970-01-01T00:01:00Z", "attempt": attempt})
-        return id
-
-    def expect_drop(self, id, outcome):
-        assert self.requests.get(timeout=PATIENCE) == {"drop": {"id": id, "outcome": f"JOB_OUTCOME_{outcome}"}}
-
-    def end(self, id, reason="DROPPED", code="OK"):
-        self.send(ended={"id": id, "reason": reason, "code": code, "message": ""})
-
-    def confirm(self, id, outcome):
-        self.expect_drop(id, outcome)
-        self.end(id)
-
-    def assert_still_open(self, closing):
-        before = self.pings
-        until(lambda: self.pings > before + 1)
-        assert not closing.done()
-
-
 @pytest.fixture
 def script():
-    return Script()
+    return Script(jobs=True)
 
 
 @pytest.fixture
@@ -156,7 +103,7 @@ def test_a_failed_run_is_recorded_and_the_job_continues(script, threads, caplog)
 
 
 def test_a_sidecar_without_jobs_gets_no_hold(script, threads):
-    script.has_jobs = False
+    script.opened = {}
     with pytest.raises(SynodError, match=r"0\.4\.0"):
         script.client.job("report", "@daily")(print)
     with pytest.raises(SynodError, match=r"0\.4\.0"):

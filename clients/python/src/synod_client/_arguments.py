@@ -10,6 +10,8 @@ from ._sidecar import Message, encode
 
 _NAME_BYTES_MAX = 256
 _CANDIDATE_BYTES_MAX = 4096
+_REPLICA_BYTES_MAX = 512
+SHARDS_MAX = 1024
 _SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
 _NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
@@ -59,9 +61,21 @@ def lock_request(name: str, shared: bool, permits: int | None) -> Message:
 
 
 def election_request(name: str, value: bytes | str) -> Message:
+    return {"election": checked_name(name), "value": _encoded_value(value, _CANDIDATE_BYTES_MAX)}
+
+
+def group_request(name: str, shards: int, value: bytes | str, max_shards: int | None) -> Message:
+    require(type(shards) is int and 0 <= shards <= SHARDS_MAX, f"shards is {shards!r}; allowed: 0 to 1024")
+    allowed = max_shards is None or (type(max_shards) is int and 1 <= max_shards <= SHARDS_MAX)
+    require(allowed, f"max_shards is {max_shards!r}; allowed: 1 to 1024, or None for no limit")
+    group = {"name": checked_name(name), "shards": shards, "maxShards": max_shards or 0}
+    return {"group": group, "value": _encoded_value(value, _REPLICA_BYTES_MAX)}
+
+
+def _encoded_value(value: bytes | str, bytes_max: int) -> str:
     data = value.encode() if isinstance(value, str) else value
-    require(len(data) <= _CANDIDATE_BYTES_MAX, f"the value has {len(data)} bytes; allowed: 4096", "VALUE_TOO_LARGE")
-    return {"election": checked_name(name), "value": encode(data)}
+    require(len(data) <= bytes_max, f"the value has {len(data)} bytes; allowed: {bytes_max}", "VALUE_TOO_LARGE")
+    return encode(data)
 
 
 def job_request(

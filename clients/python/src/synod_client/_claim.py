@@ -17,6 +17,8 @@ from ._waiting import Changes, now
 entered: ContextVar[tuple[Claim, ...]] = ContextVar("synod_entered", default=())
 
 NOT_STARTED, LOST = "JOB_OUTCOME_NOT_STARTED", "JOB_OUTCOME_LOST"
+SUCCEEDED, FAILED = "JOB_OUTCOME_SUCCEEDED", "JOB_OUTCOME_FAILED"
+_KINDS = ("lock", "election", "job", "group", "shardOf")
 
 
 class Block(NamedTuple):
@@ -32,6 +34,7 @@ class Claim:
 
     def __init__(self, name: str, request: Message, wait: float | None, changes: Changes | None = None) -> None:
         self.name, self.request, self.wait = name, request, wait
+        self.kind = next(each for each in _KINDS if each in request)
         self.changes = changes or Changes()
         self._ends: list[tuple[SynodError | None, float]] = []  # if threads race, the first one counts
         # Set by the application:
@@ -40,10 +43,11 @@ class Claim:
         self.block: Block | None = None
         self.hold: Callable[[], object] = lambda: None  # a weak reference
         self.released = False
-        self.outcome = NOT_STARTED  # of a job, like the next three
+        self.outcome = NOT_STARTED  # of a job or a shard, like the next three
         self.failure = ""
         self.cancelled = False
         self.finish_within = 0.0
+        self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -53,11 +57,29 @@ class Claim:
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
         self.reported = self.reported_busy = self.dropped = False
+        self.moving = False  # the work of a shard must end, but its hold stays valid
         self.freed = False  # the sidecar confirmed the end, or is not expected to
 
     @property
     def is_job(self) -> bool:
-        return "job" in self.request
+        return self.kind == "job"
+
+    @property
+    def is_assigned(self) -> bool:
+        """Whether the sidecar gives work to it, which a client that stops does not take."""
+        return self.kind in ("job", "group", "shardOf")
+
+    @property
+    def target(self) -> tuple[str, str]:
+        """The kind and the name of what it holds in the cluster, as in a fence."""
+        kind = "CLAIM_KIND_ELECTION" if self.kind == "election" else "CLAIM_KIND_LOCK"
+        return kind, self.grant.get("lock") or self.name
+
+    @property
+    def title(self) -> str:
+        if self.kind == "shardOf":
+            return f"Shard {self.grant.get('shard')} of {self.name!r}"
+        return f"The place in the group {self.name!r}" if self.kind == "group" else repr(self.name)
 
     @property
     def granted(self) -> bool:
@@ -85,7 +107,7 @@ class Claim:
         """Ends the wait, or signals the work. It gives nothing away."""
         if not self._ends:
             if error and self.granted and not isinstance(error, LockLost):
-                error = LockLost(f"{self.name!r} was lost, so stop the work that depends on it. {error}", error.reason)
+                error = LockLost(f"{self.title} was lost, so stop the work that depends on it. {error}", error.reason)
             self._ends.append((error, now()))
             self.changes.notify()
 

@@ -11,11 +11,12 @@ from functools import partial
 from typing import TypeVar
 from urllib.parse import quote
 
-from ._arguments import checked_name, checked_wait, election_request, job_request, lock_request, require
+from ._arguments import checked_name, checked_wait, election_request, group_request, job_request, lock_request, require
 from ._candidate import Campaign, Candidate
 from ._claim import Claim
 from ._decorator import Function, decorate
 from ._errors import ProcessBound, SynodError, closed
+from ._group import Group
 from ._hold import Hold
 from ._job import Job, Run
 from ._session import Session
@@ -159,6 +160,13 @@ class Client(ProcessBound):
         request = job_request(name, schedule, zone, catch_up, attempts, time_limit, 0, finish_within)
         return Job(self._session, request, work).run_due()
 
+    def group(self, name: str, *, shards: int = 0, value: bytes | str = b"", max_shards: int | None = None) -> Group:
+        """Returns a group, whose `shards` are spread evenly over all replicas that join it. This call does not join.
+
+        Others see `value`, such as an address, in `replicas()`. This replica holds at most `max_shards` shards.
+        """
+        return Group(self, group_request(name, shards, value, max_shards))
+
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
         return to_leader(self._call("ElectionService/GetLeader", {"name": name}).get("leader"))
@@ -218,8 +226,8 @@ class Client(ProcessBound):
         """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
 
         It does not wait for blocks in a block, on the event loop of a block, or in a signal handler. Each of their
-        locks is then freed when its block ends. Before all that, runs get their `finish_within`, during which the
-        client still works.
+        locks is then freed when its block ends. Before all that, runs get their `finish_within`, and shards get one
+        TTL to move to other replicas, during which the client still works.
         """
         for changes, seconds_left in self._session().close(blocking=True):
             changes.wait(seconds_left)
@@ -328,6 +336,6 @@ def _conditions(revision: int | None, hold: Hold | None) -> Message:
     conditions: Message = {} if revision is None else {"ifModRevision": revision}
     if hold:
         hold.ensure_held()
-        kind = "CLAIM_KIND_ELECTION" if "election" in hold._claim.request else "CLAIM_KIND_LOCK"
-        conditions["fences"] = [{"kind": kind, "name": hold._claim.name, "fencingToken": hold.token}]
+        kind, name = hold._claim.target
+        conditions["fences"] = [{"kind": kind, "name": name, "fencingToken": hold.token}]
     return conditions

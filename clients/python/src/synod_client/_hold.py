@@ -55,14 +55,14 @@ class _Lost(threading.Event):
 
     def is_set(self) -> bool:
         self._claim.check()
-        return self._set or (isinstance(self._claim.error, LockLost) and not self._cleared)
+        return self._set or ((self._claim.moving or isinstance(self._claim.error, LockLost)) and not self._cleared)
 
     def set(self) -> None:
         self._set = True
         self._claim.changes.notify()
 
     def clear(self) -> None:
-        self._set, self._cleared = False, self._claim.ended
+        self._set, self._cleared = False, self._claim.ended or self._claim.moving
 
     def wait(self, timeout: float | None = None) -> bool:
         deadline = math.inf if timeout is None else now() + timeout
@@ -82,7 +82,7 @@ class Hold(ProcessBound):
         self._task: asyncio.Task[object] | None = None
         self._listener: Callable[[], object] | None = None
         self._timer: asyncio.TimerHandle | None = None
-        self._cancelled_task = False
+        self._cancellations: set[str] = set()  # a shard that moves can still be lost
 
     @property
     def token(self) -> int:
@@ -112,7 +112,7 @@ class Hold(ProcessBound):
             error = self._claim.error
             if isinstance(error, LockLost):
                 raise LockLost(str(error), error.reason)
-            raise LockLost(f"{self._claim.name!r} is not held. Use it only inside its block.", "LOCK_NOT_HELD")
+            raise LockLost(f"{self._claim.title} is not held. Use it only inside its block.", "LOCK_NOT_HELD")
 
     def acquire(self) -> Hold:
         """Blocks until the hold is granted. Raises LockTimeout if its wait ends first."""
@@ -156,9 +156,10 @@ class Hold(ProcessBound):
         if self._listener:
             self._claim.changes.listeners.discard(self._listener)
             self._listener = None
-        only_ours = self._cancelled_task
-        if sys.version_info >= (3, 11) and task and only_ours:
-            only_ours = task.uncancel() == 0
+        only_ours = bool(self._cancellations)
+        if sys.version_info >= (3, 11) and task:
+            for _ in self._cancellations:
+                only_ours = task.uncancel() == 0
         until_freed = self._leave(error)
 
         async def finish() -> None:
@@ -175,12 +176,13 @@ class Hold(ProcessBound):
         """Cancels the task in time even if the thread of the session is blocked, for example by a log handler."""
         if seconds := self._claim.check():
             self._timer = asyncio.get_running_loop().call_later(seconds, self._watch_guarantee)
-        elif self._listener:
+        if self._listener and (not seconds or self._claim.moving):
             self._listener()
 
     def _cancel_task(self) -> None:
-        if self._task and not self._cancelled_task and not self.held and self._claim.running:
-            self._cancelled_task = self._task.cancel()
+        cause = "loss" if not self.held else "move" if self._claim.moving else ""
+        if self._task and cause and cause not in self._cancellations and self._claim.running and self._task.cancel():
+            self._cancellations.add(cause)
 
     def _block(self, task: object) -> Block:
         thread = threading.get_ident()
@@ -262,7 +264,7 @@ def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:
         if each.block
         and each.block.thread == block.thread
         and (each.block.task is block.task or not each.block.task or not block.task)
-        and (each.name, "election" in each.request) == (claim.name, "election" in claim.request)
+        and each.target == claim.target
         and not (each.request.get("shared") and claim.request.get("shared"))
         and each.changes is not claim.changes  # the blocks of one candidate share its leadership
         and each.check()

@@ -43,10 +43,11 @@ class Session:
         self.sidecar, self.ttl = sidecar, ttl
         self.ping_seconds = min(ttl / 10, 1.0)
         self.closed = False
-        self.stopping = False  # it takes no further run of a job
+        self.stopping = False  # it takes no further run of a job, and leaves its groups
         self.orphaned = False  # its client is gone, so it ends when it has no claims
         self.changes = Changes()
         self.successors: list[Session] = []  # the first one replaces this session in a forked child
+        self.groups: dict[str, object] = {}  # it has at most one replica in each
         self._executor: ThreadPoolExecutor | None = None
         self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
         self._pid = os.getpid()
@@ -84,7 +85,7 @@ class Session:
         return self._executor
 
     def add(self, claim: Claim) -> None:
-        if self.closed or (self.stopping and claim.is_job):
+        if self.closed or (self.stopping and claim.is_assigned):
             raise closed()
         if self._sending and self._mutex._is_owned():
             raise RuntimeError("A signal handler that interrupts the client cannot acquire a hold. Use a thread.")
@@ -136,7 +137,7 @@ class Session:
 
     def until_freed(self, claim: Claim, since: float) -> float:
         """The seconds that a release may still wait for its confirmation."""
-        if claim.freed or not claim.guarantee or claim.blocks() or not self._can_answer():
+        if claim.freed or not claim.guarantee or claim.blocks() or not self.can_answer():
             return 0
         return min(claim.guarantee.left(), since + self.sidecar.timeout - now())
 
@@ -147,20 +148,23 @@ class Session:
             return self.sidecar.unavailable("the connection is silent")
         return self._outage
 
-    def end_jobs(self) -> None:
-        """Ends the jobs as close() does, and waits for that. Other holds remain."""
-        runs = [claim for claim in self._claims.copy() if claim.is_job]
-        for changes, seconds_left in itertools.chain(self._finish_runs(), self._await_work(runs)):
+    def end_work(self) -> None:
+        """Ends the jobs and leaves the groups as close() does, and waits for that. Other holds remain."""
+        claims = [claim for claim in self._claims.copy() if claim.is_assigned]
+        for changes, seconds_left in itertools.chain(self._finish_work(), self._await_work(claims)):
             changes.wait(seconds_left)
 
-    def _finish_runs(self) -> Waits:
-        """Takes no further run, and signals each current one when its time to finish has passed."""
+    def _finish_work(self) -> Waits:
+        """Takes no further run or shard, and ends each current one when its time to finish has passed."""
         self.stopping, began = True, now()
-        jobs = [claim for claim in self._claims.copy() if claim.is_job]
-        for claim in sorted(jobs, key=lambda claim: claim.finish_within if claim.granted else 0):
+        claims = [claim for claim in self._claims.copy() if claim.is_assigned]
+        for place in (claim for claim in claims if claim.kind == "group"):
+            place.released = True  # the sidecar now moves the shards
+            self.update(place)
+        for claim in sorted(claims, key=lambda claim: claim.finish_within if claim.granted else 0):
             if claim.granted and claim.finish_within:
                 yield claim.changes, partial(_until_stored, claim, began + claim.finish_within)
-            if claim.running and not claim.ended:
+            if claim.is_job and claim.running and not claim.ended:
                 log.warning("A run of the job %r is interrupted, because its client stops.", claim.name)
             claim.end(closed())
             self.update(claim)
@@ -181,10 +185,10 @@ class Session:
         """Signals all work, and then yields the waits of the caller. The thread does the rest."""
         self.stopping = True
         if runs := [claim for claim in self._claims.copy() if claim.finish_within and claim.granted]:
-            if not (self._can_answer() and may_wait_for(runs, blocking)):
+            if not (self.can_answer() and may_wait_for(runs, blocking)):
                 start_thread("synod-close", self._close_and_wait)
                 return
-            yield from self._finish_runs()
+            yield from self._finish_work()
         self.closed = True
         claims = [*self._claims.copy(), *(each for old in self._streams.copy() for each in old.claims.copy().values())]
         for claim in claims:
@@ -193,7 +197,7 @@ class Session:
         for claim in claims:
             claim.changes.notify()
         self._wake()
-        if self._can_answer() and may_wait_for(claims, blocking):
+        if self.can_answer() and may_wait_for(claims, blocking):
             yield from self._await_work(claims)
             deadline = now() + _ANSWER_SECONDS
             yield self.changes, lambda: deadline - now() if self._streams else 0
@@ -204,7 +208,7 @@ class Session:
             return 0
         return min(claim.kept_for(self.ttl), self.ping_seconds)
 
-    def _can_answer(self) -> bool:
+    def can_answer(self) -> bool:
         """False in a child, and in a signal handler that has interrupted update()."""
         return not self.inherited() and not self._mutex._is_owned()
 
@@ -221,12 +225,12 @@ class Session:
                 return False
             claim.changes.notify()  # the signal comes first, also if end() was interrupted
             drop: Message = {"id": claim.id}
-            if claim.is_job:
+            if claim.is_job or claim.place:
                 drop |= {"outcome": claim.outcome, **(claim.report() if stream.has_job_control else {})}
             stream.send({"drop": drop})
             claim.dropped = True
             return not stream.unsent
-        if claim.id or claim not in self._claims:
+        if claim.id or claim not in self._claims or (claim.place and claim.place.ended):
             return False
         queue = self._queues.setdefault(_queue_of(claim), {})
         queue[claim] = None
@@ -236,14 +240,8 @@ class Session:
         if len(stream.claims) >= _CLAIMS_MAX:
             claim.refusal = SynodError("This client has 4096 holds, the limit. Release some.", "CONNECTION_LIMIT")
             return False
-        if claim.is_job and not stream.has_jobs:
-            claim.end(SynodError("The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED"))
-            return False
-        if claim.is_job and not stream.has_job_control and {"timeLimit", "retries"} & claim.request["job"].keys():
-            text = "The sidecar is too old for time_limit and retries. Upgrade it to 0.5.0 or later."
-            claim.end(SynodError(text, "UNIMPLEMENTED"))
-            return False
         try:
+            stream.require_support(claim)
             request: Message = {**claim.request, "bearerToken": self.sidecar.token()}
         except SynodError as error:
             claim.end(error)
@@ -322,6 +320,7 @@ class Session:
         if "opened" in message:
             stream.has_jobs = message["opened"].get("jobs", False)
             stream.has_job_control = message["opened"].get("jobControl", False)
+            stream.has_groups = message["opened"].get("groups", False)
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):
@@ -337,7 +336,11 @@ class Session:
             claim.grant, claim.token = granted, int(granted["fencingToken"])
             self._changed.append(claim)
         elif (stop := message.get("stop")) and (claim := stream.claims.get(int(stop["id"]))):
-            claim.end(SynodError(f"The run must end: {stop['message']}.", stop["reason"]))
+            if claim.place:
+                claim.moving = True
+                claim.changes.notify()
+            else:
+                claim.end(SynodError(f"The run must end: {stop['message']}.", stop["reason"]))
             self._changed.append(claim)
         elif warning := message.get("warning"):
             log.warning("%s", warning["message"])
@@ -388,13 +391,14 @@ class Session:
 
     def _reconcile(self, claim: Claim) -> None:
         stream = self._stream
-        if self.stopping and claim.is_job and not claim.granted:
+        if self.stopping and claim.is_assigned and not claim.granted:
             claim.end(closed())
         self._send(claim)
         if not claim.ended:
-            if claim.is_job and claim.refusal and claim.refusal.reason in BUSY and not claim.reported_busy:
+            if claim.is_assigned and claim.refusal and claim.refusal.reason in BUSY and not claim.reported_busy:
                 claim.reported_busy = True
-                log.error("The job %r does not run, and keeps trying. %s", claim.name, claim.refusal)
+                kind = "job" if claim.is_job else "replica of the group"
+                log.error("The %s %r does not run, and keeps trying. %s", kind, claim.name, claim.refusal)
             if claim.token and not claim.granted and stream and stream.guarantee.left() and not self.closed:
                 claim.guarantee = stream.guarantee
                 self._leave_queue(claim)
@@ -403,7 +407,8 @@ class Session:
         self._leave_queue(claim)
         if isinstance(claim.error, LockLost) and claim.error.reason not in _OWN_REASONS and not claim.reported:
             claim.reported = True
-            log.warning("%s", claim.error)
+            if not (claim.place and claim.place.error):  # one line is enough for all shards of a replica
+                log.warning("%s", claim.error)
         if stream and claim.id in stream.claims:
             if seconds := self.until_idle(claim):
                 self._next_sweep = min(self._next_sweep, now() + seconds)
@@ -411,7 +416,8 @@ class Session:
                 return
             self._send(claim)  # the claim or its work may have ended just now
             # Closing the session would discard the outcome of a job, also that it has not started.
-            if not claim.freed and (claim.is_job or (claim.granted and not self.closed)):
+            # A group can be joined again only after the end of the previous place.
+            if not claim.freed and (claim.is_job or ((claim.granted or claim.kind == "group") and not self.closed)):
                 return
             del stream.claims[claim.id]
         self._claims.pop(claim, None)
@@ -489,16 +495,16 @@ def _until_stored(claim: Claim, deadline: float) -> float:
 
 def _queue_of(claim: Claim) -> object:
     """A claim that tries only once must not stand behind claims that wait."""
-    return claim.name, "lock" in claim.request, claim.is_job, claim.wait == 0
+    return claim.name, claim.kind, claim.wait == 0
 
 
-def end_all_jobs() -> None:
-    """Without this, the threads of jobs would stop with the process, in the middle of their work."""
+def end_all_work() -> None:
+    """Without this, the threads of jobs and shards would stop with the process, in the middle of their work."""
     sessions = [session for session in list(_sessions) if not session.inherited()]
     for session in sessions:
         session.stopping = True
     for session in sessions:
-        session.end_jobs()
+        session.end_work()
 
 
 def _after_fork() -> None:
@@ -508,4 +514,4 @@ def _after_fork() -> None:
 
 _sessions: weakref.WeakSet[Session] = weakref.WeakSet()
 os.register_at_fork(after_in_child=_after_fork)
-atexit.register(end_all_jobs)  # at the import, so that it runs after the functions of the application
+atexit.register(end_all_work)  # at the import, so that it runs after the functions of the application

@@ -8,6 +8,7 @@ from ipaddress import ip_address
 from pathlib import Path
 
 from ._claim import Claim
+from ._errors import SynodError
 from ._guarantee import Guarantee
 from ._sidecar import Message, Sidecar, encode
 from ._waiting import now
@@ -21,7 +22,7 @@ class Stream:
         self._sidecar = sidecar
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
-        self.opened = self.has_jobs = self.has_job_control = False
+        self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
         self.unanswered_pings = 0
         self.unsent = bytearray()
@@ -50,6 +51,16 @@ class Stream:
         ip, port = self._socket.getsockname()[:2]
         own = {"hostName": host_name, "ip": encode(ip_address(ip).packed), "port": port}
         self.send({"open": {**request, "socket": own}})
+
+    def require_support(self, claim: Claim) -> None:
+        """An older sidecar would end the stream, or ignore a setting."""
+        if claim.is_job and not self.has_jobs:
+            raise SynodError("The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED")
+        if claim.is_job and not self.has_job_control and {"timeLimit", "retries"} & claim.request["job"].keys():
+            text = "The sidecar is too old for time_limit and retries. Upgrade it to 0.5.0 or later."
+            raise SynodError(text, "UNIMPLEMENTED")
+        if claim.kind == "group" and not self.has_groups:
+            raise SynodError("The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED")
 
     def ping(self) -> None:
         self.unanswered_pings += 1

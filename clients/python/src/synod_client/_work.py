@@ -1,0 +1,102 @@
+"""What jobs and groups share: work that the sidecar gives out, and whose outcome it learns."""
+
+import asyncio
+import inspect
+import os
+import signal
+import threading
+import traceback
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from typing import Generic, TypeVar
+
+from ._claim import FAILED, LOST, NOT_STARTED, SUCCEEDED, Claim
+from ._decorator import finished, refuse_generator
+from ._errors import InvalidArgument, LockLost, SynodError
+from ._hold import Hold
+from ._session import end_all_work
+from ._waiting import start_thread
+
+_ERROR_LENGTH_MAX = 200
+Granted = TypeVar("Granted", bound=Hold)
+
+
+class Work(Generic[Granted]):
+    """Runs a function of the application in the block of a hold, and records how it ended."""
+
+    def __init__(self, function: Callable[[Granted], object]) -> None:
+        refuse_generator(function)
+        self._function = function
+        self.failures: tuple[type[BaseException], ...] = (Exception,)
+
+    def require_def(self, advice: str) -> None:
+        if inspect.iscoroutinefunction(self._function):
+            raise TypeError(f"{self._function!r} needs an event loop. Pass it to {advice}.")
+
+    def move_to_background(self) -> None:
+        """SystemExit and others would end the thread without a word."""
+        self.failures = (BaseException,)
+
+    def perform(self, hold: Granted) -> None:
+        with hold, self._recorded(hold):
+            finished(self._function, self._function(hold))
+
+    async def perform_async(self, hold: Granted) -> None:
+        async with hold:
+            with self._recorded(hold):
+                try:
+                    result = self._function(hold)
+                    finished(self._function, await result if isinstance(result, Awaitable) else result)
+                except asyncio.CancelledError as error:
+                    if hold.held and hold._claim.moving:
+                        return  # the work has ended as it was asked to
+                    # Python 3.10 cannot tell whether this task was cancelled, or one that the work awaited.
+                    if hold.held and not getattr(asyncio.current_task(), "cancelling", lambda: 1)():
+                        raise RuntimeError("The work has awaited a task that was cancelled.") from error
+                    raise
+
+    @contextmanager
+    def _recorded(self, hold: Hold) -> Iterator[None]:
+        claim = hold._claim
+        claim.outcome = LOST  # before the check, so that no drop can say NOT_STARTED for work that starts
+        if not hold.held:
+            claim.outcome = NOT_STARTED
+            hold.ensure_held()
+        try:
+            yield
+        except BaseException as error:
+            if hold.held:
+                claim.failure = first_line(error)
+                if isinstance(error, self.failures):
+                    claim.outcome = FAILED
+                claim.cancelled = isinstance(error, asyncio.CancelledError | KeyboardInterrupt)
+            raise
+        claim.outcome = SUCCEEDED
+
+
+def only_reports_signal(claim: Claim, error: BaseException) -> bool:
+    return isinstance(error, LockLost) and error.reason == getattr(claim.error, "reason", "")
+
+
+def is_final(error: SynodError) -> bool:
+    """Whether a refusal needs a change of the program, its rights or the sidecar."""
+    return isinstance(error, InvalidArgument) or error.reason in ("PERMISSION_DENIED", "UNIMPLEMENTED")
+
+
+def first_line(error: BaseException) -> str:
+    """The traceback module also copes with an error whose __str__ fails."""
+    lines = traceback.format_exception_only(error)
+    line = next((each for each in lines if not each.startswith(" ")), "")  # a SyntaxError begins with its place
+    return line[:_ERROR_LENGTH_MAX].encode(errors="replace").decode().partition("\n")[0]
+
+
+def handle_termination() -> None:
+    """By default, SIGTERM ends the process at once. An application with its own handler calls close() or exits."""
+    if threading.current_thread() is not threading.main_thread() or signal.getsignal(signal.SIGTERM) != signal.SIG_DFL:
+        return
+
+    def finish() -> None:
+        end_all_work()
+        os._exit(128 + signal.SIGTERM)
+
+    signal.signal(signal.SIGTERM, lambda *_: start_thread("synod-exit", finish))
