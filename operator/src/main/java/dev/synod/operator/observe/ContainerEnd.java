@@ -9,6 +9,9 @@ import java.util.regex.Pattern;
 
 /** Describes how a container ended: its exit status, and its last message. */
 final class ContainerEnd {
+    /** The exit status of a sidecar that does not support the level of the cluster. */
+    static final int TOO_OLD = 76;
+
     private static final int MESSAGE_MAX = 300;
     private static final int SIGNAL = 128;
 
@@ -24,7 +27,7 @@ final class ContainerEnd {
             70, "this is a bug; report it with the log",
             73, "it cannot use the folder of its volume; another process uses it, or it is read-only",
             74, "the disk failed or is full; check the volume, or raise spec.storage.size",
-            76,
+            TOO_OLD,
             "the cluster uses formats that this image does not support; use the image of the other members",
             78, "it cannot use its certificates, keys or token; check the Secrets of the cluster");
 

@@ -10,6 +10,7 @@ import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Slot;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -126,6 +127,10 @@ public final class ObjectReader {
                 || container.getRestartCount() != null && container.getRestartCount() > 0;
         if (!ran) {
             return Observed.SidecarState.NOT_YET;
+        }
+        ContainerStateTerminated end = PodProblems.end(container);
+        if (end != null && Objects.equals(end.getExitCode(), ContainerEnd.TOO_OLD)) {
+            return Observed.SidecarState.TOO_OLD;
         }
         String waits = now.getWaiting() == null ? null : now.getWaiting().getReason();
         return waits == null || STARTING.contains(waits)

@@ -123,7 +123,9 @@ public record Observed(
         /** It has ended, and restarts at once. */
         ENDED,
         /** It ends repeatedly, and Kubernetes waits longer and longer before each restart. */
-        FAILING
+        FAILING,
+        /** It has ended because its release does not support the level of the cluster. */
+        TOO_OLD
     }
 
     /**

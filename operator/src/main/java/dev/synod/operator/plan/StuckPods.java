@@ -32,7 +32,7 @@ final class StuckPods {
     private static boolean isStuck(Desired desired, Upgrade upgrade, Observed observed, Slot slot, Pod pod) {
         ObservedMember member = observed.members().get(slot);
         return switch (pod.sidecar()) {
-            case NOT_YET -> true;
+            case NOT_YET, TOO_OLD -> true;
             case ENDED -> false; // Kubernetes restarts it
             // If the current template does not run either, the old pod may recover sooner.
             case FAILING -> Roll.newTemplateRuns(desired, observed) || mayEndOutage(desired, observed);

@@ -52,11 +52,10 @@ public record Upgrade(
                     "the operator records that the members use level %d of the data formats"
                             .formatted(levels.inUse()));
         }
-        for (Map.Entry<Slot, ObservedMember> member : observed.members().entrySet()) {
-            Slot slot = member.getKey();
-            int supported = supportedBy(slot, member.getValue(), levels);
-            if (supported < levels.inUse() && newImage.isPresent()
-                    && isNew(observed.pods().get(slot), slot, desired)) {
+        for (Map.Entry<Slot, Pod> pod : observed.pods().entrySet()) {
+            Slot slot = pod.getKey();
+            int supported = supportedIn(slot, pod.getValue(), observed, levels);
+            if (supported < levels.inUse() && newImage.isPresent() && isNew(pod.getValue(), slot, desired)) {
                 return new Decision.Act(new Action.RefuseImage(newImage.get(), supported), Reason.ImageTooOld,
                         tooOld(newImage.get(), supported, observed));
             }
@@ -75,6 +74,15 @@ public record Upgrade(
         Levels levels = levels(observed);
         boolean isUnknown = observed.confirmed() == null && noted.equals(NotedLevels.NONE); // just restored
         return supportedBy(slot, member, levels) < (isUnknown ? Integer.MAX_VALUE : levels.inUse());
+    }
+
+    /** The highest level that the image of a pod may support. */
+    private static int supportedIn(Slot slot, Pod pod, Observed observed, Levels levels) {
+        if (pod.sidecar() == Observed.SidecarState.TOO_OLD) {
+            return Math.max(Levels.FIRST.supported(), levels.inUse() - 1);
+        }
+        ObservedMember member = observed.members().get(slot);
+        return member == null ? Integer.MAX_VALUE : supportedBy(slot, member, levels);
     }
 
     /**
@@ -109,8 +117,8 @@ public record Upgrade(
     }
 
     /** Whether the pod runs the new image, and not one that was desired earlier. */
-    private static boolean isNew(@Nullable Pod pod, Slot slot, Desired desired) {
-        return pod != null && pod.hash().equals(desired.hash(slot.set()));
+    private static boolean isNew(Pod pod, Slot slot, Desired desired) {
+        return pod.hash().equals(desired.hash(slot.set()));
     }
 
     private String tooOld(String image, int supported, Observed observed) {

@@ -123,6 +123,8 @@ final class ObjectReaderTest {
         "ENDED   | state: {waiting: {reason: PodInitializing}}, lastState: {terminated: {exitCode: 1}}",
         "FAILING | state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 1}}",
         "FAILING | state: {waiting: {reason: ErrImagePull}}, restartCount: 1",
+        "TOO_OLD | state: {terminated: {exitCode: 76}}, restartCount: 0",
+        "TOO_OLD | state: {waiting: {reason: CrashLoopBackOff}}, lastState: {terminated: {exitCode: 76}}",
         "RUNNING | state: {running: {}}, restartCount: 7, lastState: {terminated: {exitCode: 1}}"})
     void aSidecarThatHasRunInItsPodIsDistinguishedFromOneThatHasNot(SidecarState expected, String status) {
         assertThat(pod("""

@@ -131,6 +131,23 @@ final class UpgradeTest {
     }
 
     @Test
+    void anUnknownImageThatExitsAtLevelSixIsRefusedAndItsPodIsRecreated() {
+        NotedLevels six = UPGRADED.with(Scene.PINNED, 6).raisedTo(6);
+        Upgrade rolling = new Upgrade(six, Optional.of("old:7"), Optional.empty(), OptionalInt.empty(), AFTER,
+                Optional.empty());
+        Scene tried = Scene.of(3, 0).pod(Slot.voter(2), "h", Observed.SidecarState.TOO_OLD, false);
+        assertThat(Planner.next(DESIRED, rolling, seen(tried, 6, 6))).isInstanceOfSatisfying(
+                Decision.Act.class,
+                act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:7", 5)));
+
+        Upgrade refused = new Upgrade(six.with("old:7", 5), Optional.empty(), Optional.of("old:7"),
+                OptionalInt.empty(), AFTER, Optional.empty());
+        Scene left = Scene.of(3, 0).pod(Slot.voter(2), "refused", Observed.SidecarState.TOO_OLD, false);
+        assertThat(Planner.next(DESIRED, refused, seen(left, 6, 6))).isInstanceOfSatisfying(
+                Decision.Act.class, act -> assertThat(act.action()).isInstanceOf(Action.DeletePod.class));
+    }
+
+    @Test
     void aStateOfMoreThan256MibWaitsForLevelFive() {
         Desired large = Scene.of(3, 0).wantsState(300 << 20).desired();
         NotedLevels four = UPGRADED.with(Scene.PINNED, 5).raisedTo(4);
