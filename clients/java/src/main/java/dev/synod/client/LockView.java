@@ -20,7 +20,7 @@ public record LockView(String name, List<Holder> holders, List<Waiter> queue) {
      *
      * @param claimant the owner and its session
      * @param mode the way in which the owner holds the lock
-     * @param permits the number of permits of the semaphore; 1 for EXCLUSIVE, 0 for SHARED
+     * @param permits the number of permits with which it asked; 1 for EXCLUSIVE, 0 for SHARED
      * @param fencingToken the fencing token of the grant
      */
     public record Holder(Claimant claimant, LockMode mode, int permits, FencingToken fencingToken) {

@@ -51,7 +51,7 @@ public final class NamedLock {
     /**
      * Returns this lock as a semaphore. Each acquire takes one permit.
      *
-     * @param ofHowMany the number of permits: 1 to 65,536, the same for all users of the lock
+     * @param ofHowMany the number of permits: 1 to 65,536. If holders differ, the smallest number applies
      */
     public NamedLock permits(int ofHowMany) {
         if (ofHowMany < 1 || ofHowMany > PERMITS_MAX) {

@@ -84,6 +84,25 @@ final class HoldTest {
     }
 
     @Test
+    void theSmallestNumberOfPermitsOfTheHoldersApplies() throws Exception {
+        HoldLines old = connect().open("old");
+        old.hold(1, "'lock':'pool','permits':2");
+        old.granted(1);
+        HoldLines next = connect().open("next");
+        next.hold(1, "'lock':'pool','permits':3");
+        next.granted(1);
+        next.hold(2, "'lock':'pool','permits':3");
+        until(() -> lock("pool").getQueueCount() == 1);
+        next.hold(3, "'lock':'pool'");
+        assertThat(next.ended(3)).startsWith("LOCK_KIND_MISMATCH").contains("a semaphore with 2 permits");
+
+        old.drop(1);
+        next.granted(2);
+        next.hold(3, "'lock':'pool','permits':3,'wait':'0s'");
+        next.granted(3);
+    }
+
+    @Test
     void eachHoldIsAnOwnerOfItsOwn() throws Exception {
         HoldLines client = connect().open("web");
         assertThat(client.ping()).isPositive().isLessThan(3_600);

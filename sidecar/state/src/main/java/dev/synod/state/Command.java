@@ -174,7 +174,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
      * @param name name of the lock
      * @param owner name of the claimant within the session
      * @param mode how the lock will be held
-     * @param holdersMax number of permits of the semaphore; 1 for EXCLUSIVE, 0 for SHARED
+     * @param holdersMax see {@link Claim#holdersMax}
      * @param queue whether to wait in the queue if the lock is not free
      */
     record AcquireLock(

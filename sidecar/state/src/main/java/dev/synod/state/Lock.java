@@ -12,6 +12,10 @@ final class Lock {
     private final String name;
     private final TreeMap<Claimant, Holder> holders = new TreeMap<>();
     private final WaitingQueue<Waiter> line = new WaitingQueue<>();
+    /** The smallest {@link Claim#holdersMax} of the holders, if {@link #strictest} is not 0. */
+    private int holdersMax;
+    /** How many holders have that number. Without this count, each grant would visit all holders. */
+    private int strictest;
 
     Lock(String name) {
         this.name = name;
@@ -21,9 +25,48 @@ final class Lock {
         return name;
     }
 
-    /** The holders, by session and owner. */
+    /** The holders, by session and owner. Only {@link #add} and {@link #remove} may change them. */
     SortedMap<Claimant, Holder> holders() {
         return holders;
+    }
+
+    void add(Holder holder) {
+        countAgainIfNeeded();
+        holders.put(holder.claimant(), holder);
+        count(holder);
+    }
+
+    /** Removes and returns the grant of a claimant; null if it has none. */
+    @Nullable
+    Holder remove(Claimant claimant) {
+        Holder holder = holders.remove(claimant);
+        if (holder != null && strictest > 0 && holder.claim().holdersMax() == holdersMax) {
+            strictest--;
+        }
+        return holder;
+    }
+
+    /** The number in force: the smallest {@link Claim#holdersMax} of the holders. The lock must have one. */
+    int holdersMax() {
+        countAgainIfNeeded();
+        return holdersMax;
+    }
+
+    /** Not done at each removal, because the end of a session may remove thousands of holders. */
+    private void countAgainIfNeeded() {
+        if (strictest == 0 && !holders.isEmpty()) {
+            holders.values().forEach(this::count);
+        }
+    }
+
+    private void count(Holder holder) {
+        int own = holder.claim().holdersMax();
+        if (strictest == 0 || own < holdersMax) {
+            holdersMax = own;
+            strictest = 1;
+        } else if (own == holdersMax) {
+            strictest++;
+        }
     }
 
     /** The queue of waiting claimants. */
@@ -36,9 +79,14 @@ final class Lock {
     }
 
     /** Whether the lock has the kind that {@code claim} needs, or is not in use. */
-    boolean isOfKindOf(Claim claim) {
+    boolean isOfKindOf(Claim claim, int level) {
         Claim other = anyClaim();
-        return other == null || other.isOfOneKindWith(claim);
+        return other == null || other.isOfOneKindWith(claim, level);
+    }
+
+    boolean isSemaphore() {
+        Claim claim = anyClaim();
+        return claim != null && claim.mode() == LockMode.PERMIT;
     }
 
     private @Nullable Claim anyClaim() {
@@ -61,7 +109,10 @@ final class Lock {
         return waiter == null ? null : waiter.claim();
     }
 
-    /** Whether the current holders allow {@code claim}. */
+    /**
+     * Whether the current holders allow {@code claim}. A semaphore never has more holders than the number of
+     * any of them allows.
+     */
     boolean hasSpaceFor(Claim claim) {
         Map.Entry<Claimant, Holder> holder = holders.firstEntry();
         if (holder == null) {
@@ -70,7 +121,7 @@ final class Lock {
         return switch (claim.mode()) {
             case EXCLUSIVE -> false;
             case SHARED -> holder.getValue().claim().mode() == LockMode.SHARED;
-            case PERMIT -> holders.size() < claim.holdersMax();
+            case PERMIT -> holders.size() < Math.min(holdersMax(), claim.holdersMax());
         };
     }
 

@@ -22,7 +22,7 @@ final class Locks {
         var claimant = new Claimant(command.request().session(), command.owner());
         var claim = new Claim(claimant, command.mode(), command.holdersMax());
         Lock lock = findOrNew(command.name());
-        if (!lock.isOfKindOf(claim)) {
+        if (!lock.isOfKindOf(claim, ledger.level())) {
             return new Reply.Refused(Refusal.LOCK_KIND_MISMATCH,
                     """
                             lock %s is in use as another kind; while it is, ask for the same, mutex or \
@@ -51,6 +51,12 @@ final class Locks {
             return new Reply.Refused(Refusal.LOCK_MODE_MISMATCH, before.claimant() + " claims lock "
                     + lock.name() + " " + before.mode() + " already; release it, or take another owner, for "
                     + command.mode());
+        }
+        if (before.holdersMax() != command.holdersMax()) { // its grant does not keep to the other number
+            return new Reply.Refused(Refusal.LOCK_MODE_MISMATCH, """
+                    %s already claims lock %s with %s permits; to ask with %s, release it or use another \
+                    owner""".formatted(before.claimant(), lock.name(), before.holdersMax(),
+                    command.holdersMax()));
         }
         Holder holder = lock.holders().get(before.claimant());
         if (holder != null) {
@@ -168,7 +174,7 @@ final class Locks {
 
     private void hold(Lock lock, Holder holder) {
         locks.put(lock.name(), lock);
-        lock.holders().put(holder.claimant(), holder);
+        lock.add(holder);
         claims.add(holder.claimant().session(), lock.name(), holder.claimant().owner());
         ledger.add(new Element.OfHolder(lock.name(), holder));
     }
@@ -181,7 +187,7 @@ final class Locks {
     }
 
     private void leave(Lock lock, Claimant claimant, Cause cause, String reason) {
-        Holder holder = lock.holders().remove(claimant);
+        Holder holder = lock.remove(claimant);
         Waiter waiter = lock.line().leave(claimant);
         if (holder != null) {
             ledger.remove(new Element.OfHolder(lock.name(), holder));
@@ -219,6 +225,12 @@ final class Locks {
         return lock == null ? 0 : lock.newestToken();
     }
 
+    /** The number of permits in force; 0 if the lock is not in use as a semaphore. */
+    int permits(String name) {
+        Lock lock = locks.get(name);
+        return lock != null && lock.isSemaphore() ? lock.holdersMax() : 0;
+    }
+
     LockView view(String name) {
         Lock lock = locks.get(name);
         return lock == null ? new LockView(name, List.of(), List.of()) : lock.view();
@@ -246,7 +258,7 @@ final class Locks {
     void restore(Element.OfHolder element) {
         Lock lock = findOrNew(element.name());
         Claim claim = element.holder().claim();
-        check(lock.isOfKindOf(claim) && lock.hasSpaceFor(claim));
+        check(lock.isOfKindOf(claim, ledger.level()) && lock.hasSpaceFor(claim));
         check(element.holder().token() <= ledger.revision());
         hold(lock, element.holder());
     }
@@ -254,7 +266,7 @@ final class Locks {
     void restore(Element.OfWaiter element) {
         Lock lock = findOrNew(element.name());
         Claim claim = element.waiter().claim();
-        check(lock.isOfKindOf(claim) && lock.claimOf(claim.claimant()) == null);
+        check(lock.isOfKindOf(claim, ledger.level()) && lock.claimOf(claim.claimant()) == null);
         check(element.waiter().ticket() <= ledger.index());
         join(lock, element.waiter());
     }

@@ -26,7 +26,7 @@ public enum Refusal {
     /** The session has {@link Limits#REPLIES_MAX} replies that it has not acknowledged. */
     TOO_MANY_OUTSTANDING,
 
-    /** The lock is in use as another kind: mutex or semaphore, or with another number of permits. */
+    /** The lock is in use as the other kind, mutex or semaphore, or below level 6 with other permits. */
     LOCK_KIND_MISMATCH,
     /** The claimant holds or waits for the lock in another mode; there is no upgrade. */
     LOCK_MODE_MISMATCH,

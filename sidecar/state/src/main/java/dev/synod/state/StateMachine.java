@@ -350,6 +350,11 @@ public final class StateMachine {
         return locks.view(name);
     }
 
+    /** The smallest number of permits of the holders of a semaphore; 0 for a mutex or a free lock. */
+    public int permits(String name) {
+        return locks.permits(name);
+    }
+
     /** Names in {@code range} of locks in use, at most {@code limit}. */
     public List<String> locks(KeyRange range, int limit) {
         return namesIn(locks.byName(), range, limit);

@@ -46,6 +46,20 @@ final class StoredRefusalsTest {
     }
 
     @Test
+    void textsOfSemaphoresAreThoseOfTheirLevel() {
+        machine.agree(5);
+        machine.permit(session, "s", "a", 2);
+        refused(new Command.AcquireLock(next(), "s", "a", LockMode.PERMIT, 3, false));
+        machine.agree(6);
+        refused(new Command.AcquireLock(next(), "s", "a", LockMode.PERMIT, 3, false));
+        assertThat(texts).containsExactly(
+                "lock s is in use as another kind; while it is, ask for the same, mutex or semaphore, and as"
+                        + " many permits",
+                "a of session 1 already claims lock s with 2 permits; to ask with 3, release it or use"
+                        + " another owner");
+    }
+
+    @Test
     void textsOfElectionsAreThoseOfTheFirstRelease() {
         machine.campaign(session, "e", "a");
         refused(new Command.Proclaim(next(), "e", "b", 0, Machine.text("v")));

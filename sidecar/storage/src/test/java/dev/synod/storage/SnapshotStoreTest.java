@@ -112,7 +112,7 @@ final class SnapshotStoreTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, SHA_256", "4, SHA_256", "5, CRC_32C"})
+    @CsvSource({"1, SHA_256", "4, SHA_256", "5, CRC_32C", "6, CRC_32C"})
     void theHeaderAndTheDigestOfEachLevelDoNotChange(int level, String golden) throws Exception {
         MemoryDisk disk = new MemoryDisk();
         Snapshot snapshot = store(disk, 1)

@@ -50,8 +50,8 @@ final class UnderLock {
 
     @Option(names = "--permits", paramLabel = "N", defaultValue = "0",
             description = """
-                    Use the lock as a semaphore that up to N clients can hold. All clients must give the \
-                    same N.""")
+                    Use the lock as a semaphore that up to N clients can hold. If holders give different \
+                    numbers, the smallest applies.""")
     private int permits;
     // spotless:on
 

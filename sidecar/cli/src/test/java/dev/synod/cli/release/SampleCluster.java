@@ -13,6 +13,7 @@ import dev.synod.node.settings.Settings;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Role;
 import dev.synod.state.Candidate;
+import dev.synod.state.Claim;
 import dev.synod.state.Command;
 import dev.synod.state.ElectionView;
 import dev.synod.state.Holder;
@@ -174,7 +175,8 @@ final class SampleCluster {
         long second = use("second", "new");
         reply(acquire(second, "old/lock", LockMode.EXCLUSIVE, 1));
         reply(acquire(second, "old/shared", LockMode.SHARED, 0));
-        reply(acquire(second, "old/permits", LockMode.PERMIT, 2));
+        reply(acquire(second, "old/permits", LockMode.PERMIT,
+                read(StateMachine::level) >= Claim.MIXED_PERMITS_LEVEL ? 3 : 2));
         reply(new Command.Campaign(Request.unremembered(second), "default/old/election", "second",
                 bytes("standby")));
         put(Request.NONE, "default/old/changed", "2");

@@ -26,7 +26,7 @@ public final class Beliefs {
 
     /** How many clients may hold it at the same time. */
     public sealed interface Sharing {
-        /** A limit for holders of one kind: 1 for an exclusive lock or an election. */
+        /** The most holders that this one accepts: 1 for an exclusive lock or an election. */
         record UpTo(int holders) implements Sharing {}
 
         /** Any number of shared holders, but no exclusive one. */
@@ -141,18 +141,23 @@ public final class Beliefs {
     private void check(Belief mine, List<Belief> live) {
         Set<String> beside = new TreeSet<>();
         Belief other = null;
+        int allowed = allowedBy(mine);
         for (Belief belief : live) {
             boolean someoneElse = !belief.holder.claimant().equals(mine.holder.claimant());
             boolean both = belief.sharing instanceof Sharing.Shared
                     && mine.sharing instanceof Sharing.Shared;
             if (someoneElse && !both && beside.add(belief.holder.claimant())) {
                 other = belief;
+                allowed = Math.min(allowed, allowedBy(belief));
             }
         }
-        int allowed = mine.sharing instanceof Sharing.UpTo upTo ? upTo.holders() : 1;
         if (other != null && beside.size() >= allowed) {
             overlap.accept(mine + " believes to hold " + mine.holder.lock() + " while " + other
                     + " does: " + (beside.size() + 1) + " at once; allowed: " + allowed);
         }
+    }
+
+    private static int allowedBy(Belief belief) {
+        return belief.sharing instanceof Sharing.UpTo upTo ? upTo.holders() : 1;
     }
 }

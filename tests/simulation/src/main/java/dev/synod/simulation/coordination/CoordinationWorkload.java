@@ -235,6 +235,7 @@ final class CoordinationWorkload implements Workload {
         return switch (name) {
             case "lock-2" -> SEMAPHORE_PERMITS;
             case "lock-3" -> random.below(2);
+            case "lock-4" -> SEMAPHORE_PERMITS + random.below(2); // a rollout changes the number
             default -> 1;
         };
     }

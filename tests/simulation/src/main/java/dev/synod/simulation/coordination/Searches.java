@@ -60,6 +60,14 @@ final class Searches {
         values.forEach((key, operations) -> search(ValueModel.INSTANCE, operations));
     }
 
+    /**
+     * Shared locks and semaphores with different numbers have none: whether they are busy depends on their
+     * queues, which the answers do not show.
+     */
+    private static boolean hasModel(String name) {
+        return !name.equals("lock-3") && !name.equals("lock-4");
+    }
+
     /** The number of allowed holders of a lock follows from its name; see the workload. */
     private static Rules rules(String name) {
         return new Rules(name.equals("lock-2") ? 2 : 1, true, true);
@@ -81,7 +89,7 @@ final class Searches {
     private void addClaim(Seen seen) {
         Ask ask = seen.ask();
         Told told = seen.told();
-        if (told == null || ask.name().equals("lock-3")) { // no model for shared locks
+        if (told == null || !hasModel(ask.name())) {
             return;
         }
         boolean look = ask.kind() == Kind.LOOK_AT_LOCK || ask.kind() == Kind.LOOK_AT_ELECTION;
@@ -172,7 +180,7 @@ final class Searches {
     }
 
     private void at(String name, long index, ClaimModel.Kind kind, Hold hold, ClaimModel.Output output) {
-        if (name.equals("lock-3") || !wasLearned(index)) {
+        if (!hasModel(name) || !wasLearned(index)) {
             return;
         }
         long time = decided.timeOf(index);

@@ -87,7 +87,8 @@ final class PlainClaims {
             boolean fits = holders.isEmpty() || switch (next.claim.mode()) {
                 case EXCLUSIVE -> false;
                 case SHARED -> holders.stream().allMatch(holder -> holder.claim.mode() == LockMode.SHARED);
-                case PERMIT -> holders.size() < next.claim.holdersMax();
+                case PERMIT -> holders.size() < next.claim.holdersMax()
+                        && holders.stream().allMatch(holder -> holders.size() < holder.claim.holdersMax());
             };
             if (!fits) {
                 return;
@@ -125,13 +126,13 @@ final class PlainClaims {
 
     // ---- locks --------------------------------------------------------------------------------------------
 
-    Reply acquire(Command.AcquireLock c, long index) {
+    Reply acquire(Command.AcquireLock c, long index, boolean permitsMayDiffer) {
         var claim = new Claim(new Claimant(c.request().session(), c.owner()), c.mode(), c.holdersMax());
         List<Entry> all = claims.computeIfAbsent(c.name(), name -> new ArrayList<>());
         boolean semaphore = c.mode() == LockMode.PERMIT;
         for (Entry other : all) {
             boolean sameKind = (other.claim.mode() == LockMode.PERMIT) == semaphore
-                    && (!semaphore || other.claim.holdersMax() == c.holdersMax());
+                    && (!semaphore || permitsMayDiffer || other.claim.holdersMax() == c.holdersMax());
             if (!sameKind) {
                 return refused(Refusal.LOCK_KIND_MISMATCH);
             }
@@ -142,7 +143,7 @@ final class PlainClaims {
             mine = new Entry(claim, index, Bytes.EMPTY);
             all.add(mine);
             settle(all);
-        } else if (mine.claim.mode() != c.mode()) {
+        } else if (!mine.claim.equals(claim)) {
             return refused(Refusal.LOCK_MODE_MISMATCH);
         }
         if (mine.holds()) {

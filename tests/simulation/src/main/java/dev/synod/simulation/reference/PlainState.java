@@ -44,6 +44,7 @@ public final class PlainState {
     private static final long LEAP = 1_000_000_000;
     private static final int TREE_LEVEL = 3;
     private static final int IMPORT_LEVEL = 4;
+    private static final int MIXED_PERMITS_LEVEL = 6;
 
     private static final class OneSession {
         final int ttlMillis;
@@ -214,7 +215,7 @@ public final class PlainState {
                 term = later ? c.term() : term;
                 yield new Reply.Done(later);
             }
-            case Command.AcquireLock c -> locks.acquire(c, index);
+            case Command.AcquireLock c -> locks.acquire(c, index, level >= MIXED_PERMITS_LEVEL);
             case Command.CancelLock c ->
                     locks.cancel(c.name(), new Claimant(c.request().session(), c.owner()));
             case Command.WithdrawLock c -> withdraw(c);

@@ -83,6 +83,15 @@ final class GuaranteesTest {
     }
 
     @Test
+    void theSmallestNumberOfPermitsOfAllHoldersCounts() {
+        beliefs.believe(holder(0, "a"), new Sharing.UpTo(2), 5, 100);
+        beliefs.believe(holder(1, "b"), new Sharing.UpTo(3), 6, 100);
+        assertThat(overlaps).isEmpty();
+        beliefs.believe(holder(2, "c"), new Sharing.UpTo(3), 7, 100);
+        assertThat(overlaps).hasSize(1);
+    }
+
+    @Test
     void sharedHoldersDoNotExcludeEachOther() {
         beliefs.believe(holder(0, "a"), new Sharing.Shared(), 5, 100);
         beliefs.believe(holder(1, "b"), new Sharing.Shared(), 6, 100);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
+import dev.synod.paxos.Ballot;
+import dev.synod.paxos.Entry;
+import dev.synod.paxos.Payload;
 import dev.synod.simulation.mutants.Mutant;
 import dev.synod.simulation.mutants.MutantCatalogue;
 import dev.synod.simulation.mutants.MutantLoader;
@@ -15,6 +18,8 @@ import dev.synod.state.Compare;
 import dev.synod.state.Domain;
 import dev.synod.state.Fence;
 import dev.synod.state.KeyRange;
+import dev.synod.state.Level;
+import dev.synod.state.Limits;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.RandomCommands;
@@ -51,6 +56,12 @@ final class ComparisonTest {
         return applied.reply();
     }
 
+    private void raiseLevel() {
+        var agreement = new Payload.Agreement(Level.KNOWN, Limits.STATE_BYTES_MAX);
+        product.apply(new Entry(product.appliedIndex() + 1, Ballot.BOTTOM, agreement));
+        comparison.passed(agreement);
+    }
+
     private void openSessions(int count) {
         for (int i = 0; i < count; i++) {
             apply(new Command.OpenSession(10_000, "app", List.of(), SECRET));
@@ -75,7 +86,11 @@ final class ComparisonTest {
             changes.clear();
             var random = new SeededRandom(seed);
             var commands = new RandomCommands(random.child("commands"));
+            long raisedAt = random.child("level").below(500);
             for (int i = 0; i < 500; i++) {
+                if (i == raisedAt) {
+                    raiseLevel();
+                }
                 Command command = commands.next(product);
                 Reply reply = apply(command);
                 kinds.add(command.getClass().getSimpleName() + " " + reply.getClass().getSimpleName());
@@ -126,6 +141,24 @@ final class ComparisonTest {
                 product.lock("lock").holders().getFirst().token()));
         apply(new Command.CloseSession(2));
         assertThat(product.lock("lock").holders()).hasSize(1);
+    }
+
+    @Test
+    void semaphoresWithManyNumbersOfPermitsFollowTheReference() {
+        raiseLevel();
+        openSessions(8);
+        var random = new SeededRandom(1);
+        int most = 0;
+        for (int i = 0; i < 3_000; i++) {
+            long session = 1 + random.below(8);
+            if (random.chance(0.6)) {
+                acquire(session, LockMode.PERMIT, 1 + random.below(8), random.chance(0.3));
+            } else {
+                release(session);
+            }
+            most = Math.max(most, product.lock("lock").holders().size());
+        }
+        assertThat(most).as("the most holders").isGreaterThan(3);
     }
 
     @Test

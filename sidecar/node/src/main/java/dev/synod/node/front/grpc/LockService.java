@@ -21,18 +21,22 @@ import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.state.Claim;
 import dev.synod.state.Command;
 import dev.synod.state.Fence;
 import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;
+import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
+import dev.synod.state.StateMachine;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import dev.synod.state.TokenCheck;
@@ -77,14 +81,47 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
     private CompletableFuture<AcquireLockResponse> acquire(Command.AcquireLock command,
             @Nullable Duration wait, SessionKeyFilter keyFilter) {
         CompletableFuture<Answer> claim = coordinator.acquire(command, wait, calls.firstTimeout());
-        CompletableFuture<AcquireLockResponse> response =
-                claim.thenApply(answer -> acquired(UnaryCalls.replied(answer, command), keyFilter));
+        CompletableFuture<AcquireLockResponse> response = claim
+                .thenCompose(answer -> withPermitsInForce(answer, command.name()))
+                .thenApply(answer -> acquired(UnaryCalls.replied(answer, command), keyFilter));
         response.whenComplete((r, error) -> {
             if (response.isCancelled()) {
                 claim.cancel(false);
             }
         });
         return response;
+    }
+
+    /**
+     * Adds the number of permits to a refusal for the wrong kind of lock. The state machine cannot do that:
+     * its reply is stored, so it must be the same in all releases.
+     */
+    private CompletableFuture<Answer> withPermitsInForce(Answer answer, String name) {
+        if (!(answer instanceof Answer.Replied(long revision, Reply.Refused refused))
+                || refused.reason() != Refusal.LOCK_KIND_MISMATCH) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        return coordinator.<Answer>read(new Consistency.AtLeast(revision), calls.firstTimeout(),
+                state -> new Answer.Replied(revision, otherKind(state, name)))
+                .exceptionally(unread -> answer); // the refusal is valid without the number
+    }
+
+    private static Reply.Refused otherKind(StateMachine state, String name) {
+        int permits = state.permits(name);
+        String text;
+        if (permits == 0) {
+            text = "lock %s was in use as another kind, mutex or semaphore; ask again when it is free"
+                    .formatted(name);
+        } else if (state.level() >= Claim.MIXED_PERMITS_LEVEL) {
+            text = "lock %s is in use as a semaphore with %s permits; ask for a permit, or use another name"
+                    .formatted(name, permits);
+        } else {
+            text = """
+                    lock %s is in use as a semaphore with %s permits; ask for a permit with that number. \
+                    Different numbers need level %s of the data formats, and the cluster uses level %s"""
+                    .formatted(name, permits, Claim.MIXED_PERMITS_LEVEL, state.level());
+        }
+        return new Reply.Refused(Refusal.LOCK_KIND_MISMATCH, text, permits);
     }
 
     private static AcquireLockResponse acquired(Answer.Replied replied, SessionKeyFilter keyFilter) {

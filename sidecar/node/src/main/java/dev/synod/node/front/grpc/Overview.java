@@ -21,6 +21,7 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Label;
 import dev.synod.state.Leader;
+import dev.synod.state.LockMode;
 import dev.synod.state.LockView;
 import dev.synod.state.StateMachine;
 import java.time.Duration;
@@ -132,7 +133,7 @@ final class Overview {
         LockView lock = state.lock(name);
         Claim claim = lock.holders().getFirst().claim(); // a lock in use has a holder
         var view = Entry.newBuilder().setName(name).setMode(Views.mode(claim.mode()))
-                .setMaxHolders(claim.holdersMax())
+                .setMaxHolders(claim.mode() == LockMode.PERMIT ? state.permits(name) : claim.holdersMax())
                 .setHolderCount(lock.holders().size()).setQueueLength(lock.queue().size());
         first(lock.holders()).forEach(it -> view.addHolders(grant(it.claimant(), it.token())));
         first(lock.queue()).forEach(it -> view.addQueue(claimant(it.claimant())));

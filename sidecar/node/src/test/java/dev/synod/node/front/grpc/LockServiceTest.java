@@ -224,6 +224,19 @@ class LockServiceTest {
     }
 
     @Test
+    void theRefusalOfAnotherNumberOfPermitsNamesTheNumberInForceAndTheLevel() {
+        var request = ask(served.session("a"), "pool").setMode(LockMode.LOCK_MODE_PERMIT);
+        assertThat(served.locks().acquireLock(request.setMaxHolders(4).build()).getAcquired()).isTrue();
+
+        Shown shown = Shown.of(
+                () -> served.locks().acquireLock(request.setOwnerId("new").setMaxHolders(8).build()));
+
+        assertThat(shown.reason()).isEqualTo("LOCK_KIND_MISMATCH");
+        assertThat(shown.metadata()).containsEntry("current", "4");
+        assertThat(shown.text()).contains("lock pool is in use as a semaphore with 4 permits", "level 6");
+    }
+
+    @Test
     void aMutexCannotBeAcquiredAsASemaphore() {
         AttachedSession session = served.session("a");
         acquire(session, "orders");
