@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"reflect"
@@ -39,7 +40,7 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 	})
 	s.locked(func() {
 		s.check()
-		if err = context.Cause(h.ctx); err == nil {
+		if err = cmp.Or(context.Cause(h.ctx), h.move); err == nil {
 			h.blocks[b], h.outcome = struct{}{}, pb.JobOutcome_JOB_OUTCOME_LOST
 		}
 	})

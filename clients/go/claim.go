@@ -91,10 +91,13 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 		}
 		h, err = s.awaitGrant(ctx, next)
 		var refusal *Error
-		if request.GetJob() != nil && !wasBusy && errors.As(err, &refusal) &&
-			refusal.Code == codes.ResourceExhausted && refusal.isTemporary() {
+		if !wasBusy && errors.As(err, &refusal) && refusal.Code == codes.ResourceExhausted && refusal.isTemporary() {
 			wasBusy = true
-			c.log().Error("synod: the job does not run, and keeps trying", "job", nameOf(request), "error", err)
+			if request.GetJob() != nil {
+				c.log().Error("synod: the job does not run, and keeps trying", "job", nameOf(request), "error", err)
+			} else if request.GetGroup() != nil {
+				c.logIdleReplica(nameOf(request), err)
+			}
 		}
 		return err
 	}
@@ -105,7 +108,8 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 }
 
 func nameOf(request *pb.HoldRequest_Hold) string {
-	return request.GetLock() + request.GetElection() + request.GetJob().GetName()
+	return request.GetLock() + request.GetElection() + request.GetJob().GetName() +
+		request.GetGroup().GetName() + request.GetShardOf()
 }
 
 // whyNoTurn returns the error of a call that has ended in the queue of the client.

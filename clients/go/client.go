@@ -1,4 +1,4 @@
-// Package synod is the client of Synod: locks, elections, jobs and small values from a sidecar on localhost.
+// Package synod is the client of Synod: locks, elections, jobs, groups and small values from a sidecar on localhost.
 //
 // Every hold has a fencing token, and a context that ends when the hold is lost. The client connects at its
 // first call, and again after a failure. All methods may be called from several goroutines.
@@ -9,6 +9,7 @@ import (
 	"context"
 	"log/slog"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -37,6 +38,7 @@ type Client struct {
 
 	takesRuns context.Context // ends when Close begins, or with life
 	endRuns   context.CancelCauseFunc
+	replicas  sync.Map // a *participation for the name of each group
 
 	mu       sync.Mutex
 	sessions map[*session]struct{} // also those that have ended, until they are closed
@@ -101,18 +103,22 @@ func New(options ...Option) *Client {
 // Close ends all calls, and cancels the contexts of all holds. It then waits, for at most one [TTL], until the
 // functions of jobs and those in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have
 // returned, and frees the locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so
-// stop that first. Before all that, runs of jobs get their [FinishWithin], during which the client still works.
+// stop that first. Before all that, runs of jobs get their [FinishWithin], and replicas leave as in [Group.Run].
+// The client still works during that time.
 //
 // In the goroutine of such a function, Close returns at once, and the rest happens in the background.
 func (c *Client) Close() error {
-	switch wait := c.finishRuns(); {
-	case wait == nil:
+	waits := slices.DeleteFunc([]func(){c.finishRuns(), c.finishReplicas()}, func(wait func()) bool { return wait == nil })
+	finish := func() {
+		for _, wait := range waits {
+			wait()
+		}
 		c.closeNow()
-	case isInBlock():
-		go func() { wait(); c.closeNow() }()
-	default:
-		wait()
-		c.closeNow()
+	}
+	if len(waits) > 0 && isInBlock() {
+		go finish()
+	} else {
+		finish()
 	}
 	return nil
 }

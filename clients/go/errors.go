@@ -18,9 +18,11 @@ var (
 	ErrLockTimeout = errors.New("synod: the lock was not granted in time")
 	// ErrReleased means that the program has released the hold.
 	ErrReleased = errors.New("synod: the hold was released")
+	// ErrShardMoved means that a [Shard] moves to another replica. It stays held until its work has returned.
+	ErrShardMoved = errors.New("synod: the shard moves to another replica")
 	// ErrNotLeader means that a [Candidate] does not lead.
 	ErrNotLeader = errors.New("synod: this candidate does not lead")
-	// ErrNotFound means that a key does not exist, or that an election has no leader.
+	// ErrNotFound means that a key does not exist, an election has no leader, or a shard has no owner.
 	ErrNotFound = errors.New("synod: not found")
 	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision].
 	ErrRevisionMismatch = errors.New("synod: the key has another revision")
@@ -68,6 +70,11 @@ func (e *Error) isTemporary() bool {
 	return e.temporary || e.Code == codes.Unavailable
 }
 
+// isFinal reports whether a job or a replica should give up, because it is invalid, not allowed, or not supported.
+func (e *Error) isFinal() bool {
+	return e.Code == codes.InvalidArgument || e.Code == codes.PermissionDenied || e.Code == codes.Unimplemented
+}
+
 func (e *Error) asTemporary() *Error {
 	return &Error{Code: e.Code, Reason: e.Reason, Message: e.Message, cause: e.cause, temporary: true}
 }
@@ -106,8 +113,7 @@ func (c *Client) failure(ctx context.Context, err error) *Error {
 		return &Error{Code: s.Code(), Reason: "REQUEST_TOO_LARGE",
 			Message: "the message is too large; use a value of at most 1 MiB: " + s.Message()}
 	case s.Code() == codes.Unimplemented:
-		return &Error{Code: s.Code(), Reason: "UNIMPLEMENTED",
-			Message: "the sidecar at " + c.endpoint + " is too old for this client; upgrade it to 0.3.0 or later"}
+		return c.tooOld("this client", "0.3.0")
 	case s.Code() == codes.Internal:
 		return &Error{Code: s.Code(), Reason: "INTERNAL", Message: "gRPC could not make the call: " + s.Message()}
 	case c.reached.Load():
@@ -131,6 +137,11 @@ func errorInfo(err error) *errdetails.ErrorInfo {
 func closed() *Error {
 	return &Error{Code: codes.Canceled, Reason: "CLOSED", cause: ErrClosed,
 		Message: "the client is closed; create another one"}
+}
+
+func (c *Client) tooOld(feature, release string) *Error {
+	return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
+		Message: fmt.Sprintf("the sidecar at %s is too old for %s; upgrade it to %s or later", c.endpoint, feature, release)}
 }
 
 func (c *Client) silent() *Error {

@@ -16,6 +16,7 @@ type Hold struct {
 	kind    pb.ClaimKind
 	name    string
 	isJob   bool
+	isShard bool
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	granted chan struct{} // closed when it is handed out
@@ -24,13 +25,14 @@ type Hold struct {
 
 	finishWithin time.Duration // of a job
 
-	// These need the mutex of the session. The token does not change after the hold is handed out.
+	// These need the mutex of the session. The token and the name do not change after the hold is handed out.
 	token     int64
 	grant     *pb.HoldResponse_Granted
-	outcome   pb.JobOutcome // what the drop of a job says, like the next two
+	outcome   pb.JobOutcome // what the drop of a job or a shard says, like the next two
 	failure   string
 	cancelled bool
 	handedOut bool
+	move      error // why the work of a shard must end, although its hold is valid
 	blocks    map[*block]struct{}
 	unwanted  bool        // it is dropped when its last block ends
 	overdue   *time.Timer // drops it one TTL after its signal
@@ -43,6 +45,7 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 		h.kind = pb.ClaimKind_CLAIM_KIND_ELECTION
 	}
 	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
+	h.isShard = request.GetShardOf() != ""
 	h.finishWithin = request.GetJob().GetFinishWithin().AsDuration()
 	h.ctx, h.cancel = context.WithCancelCause(context.WithoutCancel(ctx))
 	return h
@@ -110,10 +113,17 @@ func (h *Hold) awaitConfirmation() {
 	s := h.session
 	var guaranteed time.Duration
 	s.locked(func() { guaranteed = s.guaranteedFor() })
+	ctx, cancel := context.WithTimeout(context.Background(), min(guaranteed, s.client.callLimit(), patience))
+	defer cancel()
+	h.awaitEnd(ctx)
+}
+
+// awaitEnd waits until the sidecar has ended the hold, its session is over, or the context ends.
+func (h *Hold) awaitEnd(ctx context.Context) {
 	select {
 	case <-h.gone:
-	case <-s.life.Done():
-	case <-time.After(min(guaranteed, s.client.callLimit(), patience)):
+	case <-h.session.life.Done():
+	case <-ctx.Done():
 	}
 }
 

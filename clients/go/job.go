@@ -5,12 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
@@ -30,12 +28,12 @@ func CatchUp(d time.Duration) JobOption { return func(j *pb.JobSpec) { j.CatchUp
 
 // Attempts sets how often a planned time may start if its runs are lost. The default is once.
 func Attempts(count int) JobOption {
-	return func(j *pb.JobSpec) { j.Attempts = int32(max(-1, min(count, math.MaxInt32))) }
+	return func(j *pb.JobSpec) { j.Attempts = clamped(count) }
 }
 
 // Retries sets how often a failed run is repeated, after growing delays: at most 20 times. The default is never.
 func Retries(count int) JobOption {
-	return func(j *pb.JobSpec) { j.Retries = int32(max(-1, min(count, math.MaxInt32))) }
+	return func(j *pb.JobSpec) { j.Retries = clamped(count) }
 }
 
 // TimeLimit sets how long a run may take, at least 1 s. After that, its context ends, and it has failed.
@@ -87,7 +85,7 @@ func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(co
 		}
 		switch refusal := c.failure(ctx, err); {
 		case isOver() || errors.Is(err, ErrClosed):
-		case refusal.Code == codes.InvalidArgument, refusal.Code == codes.PermissionDenied, refusal.Code == codes.Unimplemented:
+		case refusal.isFinal():
 			return err
 		case refusal.Reason != logged:
 			logged = refusal.Reason

@@ -22,7 +22,7 @@ import (
 type script struct {
 	pb.UnimplementedHoldServiceServer
 	t        *testing.T
-	hasJobs  bool
+	hasJobs  bool // and groups
 	requests chan *pb.HoldRequest
 	pings    atomic.Int64
 	mu       sync.Mutex
@@ -50,7 +50,7 @@ func (s *script) Hold(stream pb.HoldService_HoldServer) error {
 		case err != nil || request.GetClose() != nil:
 			return err
 		case request.GetOpen() != nil:
-			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{Jobs: s.hasJobs}}})
+			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{Jobs: s.hasJobs, Groups: s.hasJobs}}})
 		case request.GetPing() != nil:
 			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
 			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Pong_{Pong: pong}})

@@ -46,9 +46,9 @@ type claimQueues struct {
 
 // claimKind is equal for claims of which a later one would wait at least as long as an earlier one.
 type claimKind struct {
-	lock, election, job string
-	permits             int32
-	shared, triesOnce   bool
+	lock, election, job, group string
+	permits                    int32
+	shared, triesOnce          bool
 }
 
 type claimQueue struct {
@@ -58,8 +58,8 @@ type claimQueue struct {
 
 // inTurn runs claim when it has a place. It returns false if the context ends or the wait is over first.
 func (q *claimQueues) inTurn(ctx context.Context, request *pb.HoldRequest_Hold, wait time.Duration, claim func()) bool {
-	kind := claimKind{request.GetLock(), request.GetElection(), request.GetJob().GetName(), request.Permits,
-		request.Shared, wait == 0}
+	kind := claimKind{request.GetLock(), request.GetElection(), request.GetJob().GetName(),
+		request.GetGroup().GetName(), request.Permits, request.Shared, wait == 0}
 	if kind.triesOnce {
 		wait = unlimited // only the sidecar knows whether the lock is free
 	}

@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -37,6 +38,7 @@ type session struct {
 	closing bool // whether the client is closed
 
 	hasJobControl bool
+	hasGroups     bool
 	guarantee     guarantee
 }
 
@@ -83,12 +85,13 @@ func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
 		return context.Cause(s.life)
 	}
 	if h.isJob && !s.hasJobs {
-		return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
-			Message: "the sidecar at " + s.client.endpoint + " is too old for jobs; upgrade it to 0.4.0 or later"}
+		return s.client.tooOld("jobs", "0.4.0")
 	}
 	if job := request.GetJob(); !s.hasJobControl && (job.GetTimeLimit() != nil || job.GetRetries() != 0) {
-		return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
-			Message: "the sidecar at " + s.client.endpoint + " is too old for TimeLimit and Retries; upgrade it to 0.5.0 or later"}
+		return s.client.tooOld("TimeLimit and Retries", "0.5.0")
+	}
+	if request.GetGroup() != nil && !s.hasGroups {
+		return s.client.tooOld("groups", "0.8.0")
 	}
 	request.JobControl = h.isJob && s.hasJobControl
 	s.lastID++
@@ -119,14 +122,11 @@ func (s *session) handle(response *pb.HoldResponse) {
 		s.pong(pong)
 	} else if h := s.holds[response.GetGranted().GetId()]; h != nil {
 		h.grant, h.token = response.GetGranted(), response.GetGranted().GetFencingToken()
+		h.name = cmp.Or(h.grant.Lock, h.name)
 		s.handOut(h)
 	} else if h := s.holds[response.GetStop().GetId()]; h != nil {
 		why := &Error{Code: codes.Aborted, Reason: response.GetStop().Reason, Message: response.GetStop().Message}
-		if h.handedOut {
-			s.lose(h, h.loss(why))
-		} else {
-			h.signal(why)
-		}
+		s.stopWork(h, why)
 	} else if warning := response.GetWarning(); warning != nil {
 		go s.client.log().Warn("synod: " + warning.Message)
 	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {
@@ -136,6 +136,17 @@ func (s *session) handle(response *pb.HoldResponse) {
 			failure.Code = codes.Unknown
 		}
 		s.forget(h, failure)
+	}
+}
+
+func (s *session) stopWork(h *Hold, why *Error) {
+	if h.isShard {
+		h.signalMove(why)
+	}
+	if !h.handedOut {
+		h.signal(why)
+	} else if !h.isShard {
+		s.lose(h, h.loss(why))
 	}
 }
 
@@ -181,7 +192,7 @@ func (s *session) lose(h *Hold, loss *Error) {
 	if h.ctx.Err() == nil {
 		h.signal(loss)
 		s.dropAfterTTL(h)
-		if !s.closing {
+		if !s.closing && !h.isShard {
 			go s.client.log().Warn("synod: a hold was lost", "name", h.name, "fencing_token", h.token, "error", loss)
 		}
 	}
@@ -218,8 +229,10 @@ func (s *session) drop(h *Hold) {
 		delete(s.holds, h.id)
 	} else {
 		drop := &pb.HoldRequest_Drop{Id: h.id}
-		if h.isJob {
+		if h.isJob || h.isShard {
 			drop.Outcome, drop.Error = h.outcome, h.failure
+		}
+		if h.isJob {
 			drop.Graceful = h.outcome == pb.JobOutcome_JOB_OUTCOME_LOST &&
 				(h.cancelled || errors.Is(context.Cause(h.ctx), ErrClosed))
 			time.AfterFunc(patience, func() { s.locked(func() { delete(s.holds, h.id); s.checkIdle() }) })

@@ -85,7 +85,7 @@ func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn, late *ti
 	opened := response.GetOpened()
 	s.locked(func() {
 		s.key, s.number, s.hasJobs = opened.GetSessionId(), opened.GetSessionNumber(), opened.GetJobs()
-		s.hasJobControl = opened.GetJobControl()
+		s.hasJobControl, s.hasGroups = opened.GetJobControl(), opened.GetGroups()
 	})
 	return err
 }

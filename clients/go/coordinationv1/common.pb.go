@@ -264,6 +264,10 @@ const (
 	ErrorReason_ERROR_REASON_JOB_NOT_FOUND ErrorReason = 62
 	// FAILED_PRECONDITION: the state of the job does not allow the action, for example a trigger while it is paused.
 	ErrorReason_ERROR_REASON_JOB_ACTION_REFUSED ErrorReason = 63
+	// RESOURCE_EXHAUSTED: the group has 256 replicas, which is the limit.
+	ErrorReason_ERROR_REASON_GROUP_FULL ErrorReason = 70
+	// FAILED_PRECONDITION: the stream already has a replica of the group; use another client for a second one.
+	ErrorReason_ERROR_REASON_GROUP_ALREADY_JOINED ErrorReason = 71
 )
 
 // Enum value maps for ErrorReason.
@@ -314,6 +318,8 @@ var (
 		61: "ERROR_REASON_JOB_RECORD_INVALID",
 		62: "ERROR_REASON_JOB_NOT_FOUND",
 		63: "ERROR_REASON_JOB_ACTION_REFUSED",
+		70: "ERROR_REASON_GROUP_FULL",
+		71: "ERROR_REASON_GROUP_ALREADY_JOINED",
 	}
 	ErrorReason_value = map[string]int32{
 		"ERROR_REASON_UNSPECIFIED":           0,
@@ -361,6 +367,8 @@ var (
 		"ERROR_REASON_JOB_RECORD_INVALID":    61,
 		"ERROR_REASON_JOB_NOT_FOUND":         62,
 		"ERROR_REASON_JOB_ACTION_REFUSED":    63,
+		"ERROR_REASON_GROUP_FULL":            70,
+		"ERROR_REASON_GROUP_ALREADY_JOINED":  71,
 	}
 )
 
@@ -735,7 +743,7 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x11CAUSE_TRANSFERRED\x10\x04\x12\x10\n" +
 	"\fCAUSE_BROKEN\x10\x05\x12\x18\n" +
 	"\x14CAUSE_SESSION_CLOSED\x10\x06\x12\x19\n" +
-	"\x15CAUSE_SESSION_EXPIRED\x10\a*\x81\f\n" +
+	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xc5\f\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16ERROR_REASON_NO_LEADER\x10\x01\x12\x1f\n" +
@@ -782,7 +790,9 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x18ERROR_REASON_JOB_NOT_DUE\x10<\x12#\n" +
 	"\x1fERROR_REASON_JOB_RECORD_INVALID\x10=\x12\x1e\n" +
 	"\x1aERROR_REASON_JOB_NOT_FOUND\x10>\x12#\n" +
-	"\x1fERROR_REASON_JOB_ACTION_REFUSED\x10?B*\n" +
+	"\x1fERROR_REASON_JOB_ACTION_REFUSED\x10?\x12\x1b\n" +
+	"\x17ERROR_REASON_GROUP_FULL\x10F\x12%\n" +
+	"!ERROR_REASON_GROUP_ALREADY_JOINED\x10GB*\n" +
 	"\x19dev.synod.coordination.v1B\vCommonProtoP\x01b\x06proto3"
 
 var (

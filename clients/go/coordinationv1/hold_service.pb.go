@@ -137,7 +137,7 @@ type HoldRequest_Ping_ struct {
 }
 
 type HoldRequest_Hold_ struct {
-	// Sent for each lock, leadership or run.
+	// Sent for each lock, leadership, run, group or shard.
 	Hold *HoldRequest_Hold `protobuf:"bytes,3,opt,name=hold,proto3,oneof"`
 }
 
@@ -295,12 +295,12 @@ type HoldResponse_Ended_ struct {
 }
 
 type HoldResponse_Stop_ struct {
-	// Sent at most once, after granted, for a hold with job_control.
+	// Sent at most once, after granted, for a shard or a hold with job_control.
 	Stop *HoldResponse_Stop `protobuf:"bytes,5,opt,name=stop,proto3,oneof"`
 }
 
 type HoldResponse_Warning_ struct {
-	// Sent only for a hold with job_control.
+	// Sent only for a group or a hold with job_control.
 	Warning *HoldResponse_Warning `protobuf:"bytes,6,opt,name=warning,proto3,oneof"`
 }
 
@@ -438,8 +438,8 @@ func (x *HoldRequest_Ping) GetSequence() int64 {
 	return 0
 }
 
-// Asks for a lock, a leadership or one run of a job. Each hold is a separate owner. The sidecar answers with at
-// most one granted, and then with one ended.
+// Asks for a lock, a leadership, one run of a job, a place in a group or one shard. Each hold is a separate owner.
+// The sidecar answers with at most one granted, and then with one ended.
 type HoldRequest_Hold struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number above 0 that no other hold of the stream has.
@@ -451,6 +451,8 @@ type HoldRequest_Hold struct {
 	//	*HoldRequest_Hold_Lock
 	//	*HoldRequest_Hold_Election
 	//	*HoldRequest_Hold_Job
+	//	*HoldRequest_Hold_Group
+	//	*HoldRequest_Hold_ShardOf
 	Target isHoldRequest_Hold_Target `protobuf_oneof:"target"`
 	// Holds the lock together with other shared holders.
 	Shared bool `protobuf:"varint,4,opt,name=shared,proto3" json:"shared,omitempty"`
@@ -459,7 +461,7 @@ type HoldRequest_Hold struct {
 	// How long to wait for the grant; 0 to try once, unset for no limit. A hold with a limit that creates a job also
 	// runs its latest past time, within catch_up. Without a limit, a new job begins with its next time.
 	Wait *durationpb.Duration `protobuf:"bytes,6,opt,name=wait,proto3" json:"wait,omitempty"`
-	// The value that the leader proclaims, at most 4,096 bytes.
+	// The value that the leader proclaims, at most 4,096 bytes, or the value of a replica, at most 512 bytes.
 	Value []byte `protobuf:"bytes,7,opt,name=value,proto3" json:"value,omitempty"`
 	// The current token of the client, which may have changed since the stream began; empty for the token of the
 	// stream.
@@ -542,6 +544,24 @@ func (x *HoldRequest_Hold) GetJob() *JobSpec {
 	return nil
 }
 
+func (x *HoldRequest_Hold) GetGroup() *GroupSpec {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_Group); ok {
+			return x.Group
+		}
+	}
+	return nil
+}
+
+func (x *HoldRequest_Hold) GetShardOf() string {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_ShardOf); ok {
+			return x.ShardOf
+		}
+	}
+	return ""
+}
+
 func (x *HoldRequest_Hold) GetShared() bool {
 	if x != nil {
 		return x.Shared
@@ -603,21 +623,38 @@ type HoldRequest_Hold_Job struct {
 	Job *JobSpec `protobuf:"bytes,9,opt,name=job,proto3,oneof"`
 }
 
+type HoldRequest_Hold_Group struct {
+	// A group. The hold is granted when the client is one of its replicas. After a drop, the replica gives its shards
+	// away, and the hold ends when all of them are dropped. Send it only if opened has announced groups.
+	Group *GroupSpec `protobuf:"bytes,11,opt,name=group,proto3,oneof"`
+}
+
+type HoldRequest_Hold_ShardOf struct {
+	// The name of a group. The hold is granted with the next shard that the replica of this stream gets. Keep one such
+	// hold waiting for as long as the replica is in the group.
+	ShardOf string `protobuf:"bytes,12,opt,name=shard_of,json=shardOf,proto3,oneof"`
+}
+
 func (*HoldRequest_Hold_Lock) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Election) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Job) isHoldRequest_Hold_Target() {}
 
+func (*HoldRequest_Hold_Group) isHoldRequest_Hold_Target() {}
+
+func (*HoldRequest_Hold_ShardOf) isHoldRequest_Hold_Target() {}
+
 // Releases a hold, or leaves its queue. It is ignored if the hold has ended.
 type HoldRequest_Drop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// Only for a job: SUCCEEDED, FAILED, LOST, or NOT_STARTED, which is also right if granted has not arrived. Wait for
-	// ended before closing the stream, or the run may be recorded as lost.
+	// Only for a job or a shard: SUCCEEDED, FAILED, LOST, or NOT_STARTED, which is also right if granted has not
+	// arrived. Wait for ended before closing the stream, or the run may be recorded as lost. The work of a shard that
+	// ends as SUCCEEDED or FAILED without a stop starts again after a pause.
 	Outcome JobOutcome `protobuf:"varint,2,opt,name=outcome,proto3,enum=synod.coordination.v1.JobOutcome" json:"outcome,omitempty"`
-	// Why the run did not start or succeed. The first 200 bytes of the first line are kept. Needs job_control.
+	// Why the work did not start or succeed. The first 200 bytes of the first line are kept. A job needs job_control.
 	Error string `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
 	// With LOST: the work was interrupted because its process was asked to stop. Needs job_control.
 	// With NOT_STARTED: the run was meant for another client, so the error replaces no earlier one.
@@ -734,7 +771,9 @@ type HoldResponse_Opened struct {
 	// Whether the sidecar runs jobs; false before release 0.4.0.
 	Jobs bool `protobuf:"varint,4,opt,name=jobs,proto3" json:"jobs,omitempty"`
 	// Whether the sidecar accepts the fields that need job_control; false before release 0.5.0.
-	JobControl    bool `protobuf:"varint,5,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
+	JobControl bool `protobuf:"varint,5,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
+	// Whether the sidecar runs groups; false before release 0.8.0.
+	Groups        bool `protobuf:"varint,6,opt,name=groups,proto3" json:"groups,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -804,6 +843,13 @@ func (x *HoldResponse_Opened) GetJobControl() bool {
 	return false
 }
 
+func (x *HoldResponse_Opened) GetGroups() bool {
+	if x != nil {
+		return x.Groups
+	}
+	return false
+}
+
 // The answer to a ping. Of several waiting pings, only the last one is answered.
 type HoldResponse_Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -865,7 +911,7 @@ type HoldResponse_Granted struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// The fencing token of the grant.
+	// The fencing token of the grant. For a group, it is the revision at which the replica has joined, and fences nothing.
 	FencingToken int64 `protobuf:"varint,2,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// Only for a job: the planned time of the run, in whole seconds.
 	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
@@ -873,7 +919,11 @@ type HoldResponse_Granted struct {
 	Attempt int32 `protobuf:"varint,4,opt,name=attempt,proto3" json:"attempt,omitempty"`
 	// Only for a job: whether somebody has triggered the run. Then planned is the past time that the trigger asks for.
 	// Without one, it is the time of the trigger, unless the hold has a wait and a planned time was due too.
-	Triggered     bool `protobuf:"varint,5,opt,name=triggered,proto3" json:"triggered,omitempty"`
+	Triggered bool `protobuf:"varint,5,opt,name=triggered,proto3" json:"triggered,omitempty"`
+	// Only for a shard: its number, from 0.
+	Shard int32 `protobuf:"varint,6,opt,name=shard,proto3" json:"shard,omitempty"`
+	// Only for a shard: the name of its lock, for a Fence.
+	Lock          string `protobuf:"bytes,7,opt,name=lock,proto3" json:"lock,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -943,12 +993,27 @@ func (x *HoldResponse_Granted) GetTriggered() bool {
 	return false
 }
 
-// The work of a run must end. Signal it as after a loss, and send drop when it has ended.
+func (x *HoldResponse_Granted) GetShard() int32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *HoldResponse_Granted) GetLock() string {
+	if x != nil {
+		return x.Lock
+	}
+	return ""
+}
+
+// The work of a run or a shard must end. Signal it as after a loss, and send drop when it has ended. The hold of a
+// shard stays valid until then, however long that takes.
 type HoldResponse_Stop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// STOPPED or TIME_LIMIT.
+	// STOPPED or TIME_LIMIT for a run, MOVED for a shard.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// What happened.
 	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
@@ -1007,10 +1072,10 @@ func (x *HoldResponse_Stop) GetMessage() string {
 	return ""
 }
 
-// Something about a job that the client should log.
+// Something about a job or a group that the client should log.
 type HoldResponse_Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A sentence with the name of the job.
+	// A sentence with the name of the job or the group.
 	Message       string `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1131,7 +1196,7 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xfe\a\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xd5\b\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
@@ -1144,12 +1209,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
 	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x1a\"\n" +
 	"\x04Ping\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\xc3\x02\n" +
+	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\x9a\x03\n" +
 	"\x04Hold\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
 	"\x04lock\x18\x02 \x01(\tH\x00R\x04lock\x12\x1c\n" +
 	"\belection\x18\x03 \x01(\tH\x00R\belection\x122\n" +
-	"\x03job\x18\t \x01(\v2\x1e.synod.coordination.v1.JobSpecH\x00R\x03job\x12\x16\n" +
+	"\x03job\x18\t \x01(\v2\x1e.synod.coordination.v1.JobSpecH\x00R\x03job\x128\n" +
+	"\x05group\x18\v \x01(\v2 .synod.coordination.v1.GroupSpecH\x00R\x05group\x12\x1b\n" +
+	"\bshard_of\x18\f \x01(\tH\x00R\ashardOf\x12\x16\n" +
 	"\x06shared\x18\x04 \x01(\bR\x06shared\x12\x18\n" +
 	"\apermits\x18\x05 \x01(\x05R\apermits\x12-\n" +
 	"\x04wait\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x14\n" +
@@ -1165,14 +1232,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\xca\b\n" +
+	"\amessage\"\x8c\t\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
-	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xb0\x01\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xc8\x01\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1180,16 +1247,19 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"session_id\x18\x03 \x01(\x03R\tsessionId\x12\x12\n" +
 	"\x04jobs\x18\x04 \x01(\bR\x04jobs\x12\x1f\n" +
 	"\vjob_control\x18\x05 \x01(\bR\n" +
-	"jobControl\x1ad\n" +
+	"jobControl\x12\x16\n" +
+	"\x06groups\x18\x06 \x01(\bR\x06groups\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
-	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xac\x01\n" +
+	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xd6\x01\n" +
 	"\aGranted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12#\n" +
 	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x124\n" +
 	"\aplanned\x18\x03 \x01(\v2\x1a.google.protobuf.TimestampR\aplanned\x12\x18\n" +
 	"\aattempt\x18\x04 \x01(\x05R\aattempt\x12\x1c\n" +
-	"\ttriggered\x18\x05 \x01(\bR\ttriggered\x1aH\n" +
+	"\ttriggered\x18\x05 \x01(\bR\ttriggered\x12\x14\n" +
+	"\x05shard\x18\x06 \x01(\x05R\x05shard\x12\x12\n" +
+	"\x04lock\x18\a \x01(\tR\x04lock\x1aH\n" +
 	"\x04Stop\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -1236,8 +1306,9 @@ var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*durationpb.Duration)(nil),   // 13: google.protobuf.Duration
 	(*ClientSocket)(nil),          // 14: synod.coordination.v1.ClientSocket
 	(*JobSpec)(nil),               // 15: synod.coordination.v1.JobSpec
-	(JobOutcome)(0),               // 16: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 17: google.protobuf.Timestamp
+	(*GroupSpec)(nil),             // 16: synod.coordination.v1.GroupSpec
+	(JobOutcome)(0),               // 17: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 18: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
@@ -1254,18 +1325,19 @@ var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	13, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
 	14, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
 	15, // 13: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	13, // 14: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	16, // 15: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	13, // 16: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	13, // 17: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	17, // 18: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	0,  // 19: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 20: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	20, // [20:21] is the sub-list for method output_type
-	19, // [19:20] is the sub-list for method input_type
-	19, // [19:19] is the sub-list for extension type_name
-	19, // [19:19] is the sub-list for extension extendee
-	0,  // [0:19] is the sub-list for field type_name
+	16, // 14: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
+	13, // 15: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	17, // 16: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	13, // 17: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	13, // 18: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	18, // 19: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	0,  // 20: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 21: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	21, // [21:22] is the sub-list for method output_type
+	20, // [20:21] is the sub-list for method input_type
+	20, // [20:20] is the sub-list for extension type_name
+	20, // [20:20] is the sub-list for extension extendee
+	0,  // [0:20] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1273,6 +1345,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 	if File_synod_coordination_v1_hold_service_proto != nil {
 		return
 	}
+	file_synod_coordination_v1_group_proto_init()
 	file_synod_coordination_v1_job_proto_init()
 	file_synod_coordination_v1_session_service_proto_init()
 	file_synod_coordination_v1_hold_service_proto_msgTypes[0].OneofWrappers = []any{
@@ -1294,6 +1367,8 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldRequest_Hold_Lock)(nil),
 		(*HoldRequest_Hold_Election)(nil),
 		(*HoldRequest_Hold_Job)(nil),
+		(*HoldRequest_Hold_Group)(nil),
+		(*HoldRequest_Hold_ShardOf)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

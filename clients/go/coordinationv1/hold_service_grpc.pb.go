@@ -26,8 +26,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Locks, leaderships and runs of jobs over one stream. The sidecar keeps the session, repeats calls, and cleans up
-// after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
+// Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
+// up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
 type HoldServiceClient interface {
 	// One stream is one session with many holds. It cannot be resumed: when it ends, all its holds are lost. The
 	// HTTP port serves the same messages as lines of JSON.
@@ -59,8 +59,8 @@ type HoldService_HoldClient = grpc.BidiStreamingClient[HoldRequest, HoldResponse
 // All implementations must embed UnimplementedHoldServiceServer
 // for forward compatibility.
 //
-// Locks, leaderships and runs of jobs over one stream. The sidecar keeps the session, repeats calls, and cleans up
-// after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
+// Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
+// up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
 type HoldServiceServer interface {
 	// One stream is one session with many holds. It cannot be resumed: when it ends, all its holds are lost. The
 	// HTTP port serves the same messages as lines of JSON.

@@ -1,0 +1,94 @@
+package synod
+
+import (
+	"context"
+	"fmt"
+	"hash/crc32"
+	"math"
+
+	"google.golang.org/grpc/codes"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
+)
+
+// Group is a set of replicas that all work, and share a fixed number of shards evenly. Each shard has at most one
+// owner.
+type Group struct {
+	client            *Client
+	name              string
+	shards, maxShards int
+	value             []byte
+}
+
+// A GroupOption changes how a replica joins a group. The sidecar checks it at the join.
+type GroupOption func(*Group)
+
+// Shards sets the number of shards, at most 1,024. Without shards, a group only lists its replicas.
+func Shards(count int) GroupOption { return func(g *Group) { g.shards = count } }
+
+// MaxShards limits the shards of this replica. The default of 0 is no limit.
+func MaxShards(count int) GroupOption { return func(g *Group) { g.maxShards = count } }
+
+// ReplicaValue sets what others read of this replica, such as its address; at most 512 bytes.
+func ReplicaValue(value []byte) GroupOption { return func(g *Group) { g.value = value } }
+
+// Group returns a group without joining it.
+func (c *Client) Group(name string, options ...GroupOption) *Group {
+	g := &Group{client: c, name: name}
+	for _, option := range options {
+		option(g)
+	}
+	return g
+}
+
+// Run joins the group, and calls work in a new goroutine for each shard that this replica gets. It joins again
+// after each outage. A client has at most one replica in a group.
+//
+// Work is a block, as in [Client.WithLock], and should run until its context ends. If the cause is [ErrShardMoved],
+// the shard stays held until work returns. Work that returns or panics before that starts again after a pause,
+// perhaps in another replica. Its error or panic is logged.
+//
+// When the context ends or the client is closed, the replica leaves: each shard moves to another replica when its
+// work has returned. After one [TTL], the remaining shards are lost, and Run waits for their work for at most one
+// more TTL. It then returns nil. It returns an error if the first join is invalid or not allowed, or if the
+// sidecar is too old.
+func (g *Group) Run(ctx context.Context, work func(context.Context, *Shard) error) error {
+	if g.shards == 0 || work == nil {
+		return invalid("the group %s has no shards or no work; set Shards and pass a function, or call Join", g.name)
+	}
+	return g.takePart(ctx, work)
+}
+
+// Join keeps this client in a group without shards, and returns as [Group.Run] does.
+func (g *Group) Join(ctx context.Context) error {
+	if g.shards != 0 {
+		return invalid("the group %s has shards, which need work; call Run instead of Join", g.name)
+	}
+	return g.takePart(ctx, nil)
+}
+
+// ShardOf returns the shard of a key: its CRC-32, modulo the number of [Shards]. It is the same in all clients.
+// It panics if the group has no shards.
+func (g *Group) ShardOf(key string) int {
+	if g.shards <= 0 {
+		panic(invalid("the group %s has %d shards; set 1 to 1024 with Shards", g.name, g.shards))
+	}
+	return shardOf(key, g.shards)
+}
+
+func shardOf(key string, count int) int {
+	return int(int64(crc32.ChecksumIEEE([]byte(key))) % int64(count))
+}
+
+func (g *Group) request(previousShards []int32) *pb.HoldRequest_Hold {
+	spec := &pb.GroupSpec{Name: g.name, Shards: clamped(g.shards), MaxShards: clamped(g.maxShards),
+		PreviousShards: previousShards}
+	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Group{Group: spec}, Value: g.value}
+}
+
+// clamped keeps a count that is too large or negative invalid, so that the sidecar refuses it.
+func clamped(count int) int32 { return int32(max(-1, min(count, math.MaxInt32))) }
+
+func invalid(format string, arguments ...any) *Error {
+	return &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID", Message: fmt.Sprintf(format, arguments...)}
+}
