@@ -1,11 +1,13 @@
 package dev.synod.client;
 
+import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.GetGroupRequest;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
+import io.grpc.Status;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -101,9 +103,15 @@ public final class Group {
     public GroupView view() {
         GetGroupRequest request =
                 GetGroupRequest.newBuilder().setNamespace(client.namespace()).setName(spec.getName()).build();
-        return GroupView.of(spec.getName(), Client
-                .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
-                .getGroup());
+        try {
+            return GroupView.of(spec.getName(), Client
+                    .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
+                    .getGroup());
+        } catch (CoordinationException failure) {
+            boolean isUnknownCall = failure.status() == Status.Code.UNIMPLEMENTED
+                    && failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED;
+            throw isUnknownCall ? HoldStream.tooOld(HoldStream.GROUPS) : failure;
+        }
     }
 
     /**

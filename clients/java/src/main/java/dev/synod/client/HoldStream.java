@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class HoldStream extends ClientCall.Listener<HoldResponse> {
     static final Loss CLOSED = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
+    /** For {@link #tooOld}. */
+    static final String GROUPS = "groups; upgrade it to 0.8.0";
 
     /** Longer than the sidecar looks for a quorum before it reports that there is none. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
@@ -117,7 +119,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     /** Returns what the sidecar lacks for a hold, with the release that has it. */
     private static Optional<String> lackingFeature(HoldResponse.Opened sidecar, HoldRequest.Hold request) {
         if (!request.hasJob()) {
-            return sidecar.getGroups() ? Optional.empty() : Optional.of("groups; upgrade it to 0.8.0");
+            return sidecar.getGroups() ? Optional.empty() : Optional.of(GROUPS);
         }
         if (!sidecar.getJobs()) {
             return Optional.of("jobs; upgrade it to 0.4.0");
@@ -364,7 +366,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         return tooOld(lackingFeature(HoldResponse.Opened.getDefaultInstance(), hold.request).orElseThrow());
     }
 
-    private static CoordinationException tooOld(String feature) {
+    static CoordinationException tooOld(String feature) {
         return new CoordinationException(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSPECIFIED,
                 "the sidecar is too old for %s or later".formatted(feature));
     }

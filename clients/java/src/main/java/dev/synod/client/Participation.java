@@ -110,10 +110,10 @@ final class Participation {
         Futures.whenDone(hold.granted, (grant, failure) -> {
             if (grant != null) {
                 admitted(hold, stream);
+            } else if (failure instanceof CoordinationException why) {
+                retry(why, this::join);
             }
         });
-        // The sidecar accepts the next replica of this stream only after the end of this one.
-        Futures.whenDone(hold.ended, (answer, never) -> client.loop().execute(() -> placeEnded(hold)));
         hold.enter(stream);
     }
 
@@ -129,21 +129,11 @@ final class Participation {
 
     private void giveUp(StreamHold hold) {
         dropNextShard();
-        hold.end(JobOutcome.JOB_OUTCOME_LOST);
+        hold.withdraw();
         if (!leaving) {
             client.warn("this replica has lost its place in the group %s, and joins again: %s"
                     .formatted(group, hold.lost.join().text()));
-        }
-    }
-
-    private void placeEnded(StreamHold hold) {
-        if (leaving) {
-            return;
-        }
-        if (hold.isGranted()) {
             client.loop().later(this::join, pauseNanos());
-        } else {
-            hold.ended.join().ifPresent(failure -> retry(failure, this::join));
         }
     }
 
@@ -199,10 +189,10 @@ final class Participation {
 
     private void retry(CoordinationException failure, Runnable attempt) {
         boolean isTemporary = HoldStreams.isTemporary(failure);
-        if (leaving || answered.complete(isTemporary ? Optional.empty() : Optional.of(failure))
-                && !isTemporary) {
+        if (leaving || !isTemporary && answered.complete(Optional.of(failure))) {
             return; // start() throws the refusal
         }
+        answered.complete(Optional.empty());
         if (logged != failure.reason() && failure.reason() != ErrorReason.ERROR_REASON_CLAIM_LOST) {
             logged = failure.reason();
             client.warn("this replica cannot work in the group %s, and keeps trying: %s".formatted(group,
