@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Builds the view of a group from the keys and locks in the state of a member. */
 public final class GroupReader {
@@ -19,6 +20,8 @@ public final class GroupReader {
     private static final int RECORDS_MAX = 2 * GroupSettings.REPLICAS_MAX;
     /** Enough for two numbers of shards, of which the second has only begun by mistake. */
     private static final int LOCKS_MAX = 2 * GroupSettings.SHARDS_MAX;
+    private static final Pattern PART =
+            Pattern.compile("/(%s|%s|%s)\\d".formatted(GroupNames.REPLICA, GroupLock.SHARD, GroupLock.COUNT));
 
     private final StateMachine state;
     private final String group;
@@ -44,6 +47,11 @@ public final class GroupReader {
         this.group = group;
     }
 
+    /** Whether the locks and keys of a group with this name would lie among those of another group. */
+    public static boolean collides(String name) {
+        return PART.matcher(name).find();
+    }
+
     /** Reads the group that has this name, with its namespace. */
     public static GroupView read(StateMachine state, String group) {
         var reader = new GroupReader(state, group);
@@ -57,7 +65,8 @@ public final class GroupReader {
 
     private void readRecords() {
         String prefix = GroupNames.stored(group, GroupNames.REPLICA);
-        for (KeyValue value : state.firstValues(numbered(prefix), RECORDS_MAX, GroupNames.RECORD_BYTES_MAX)) {
+        KeyRange keys = GroupNames.numbered(group, GroupNames.REPLICA);
+        for (KeyValue value : state.firstValues(keys, RECORDS_MAX, GroupNames.RECORD_BYTES_MAX)) {
             String id = value.key().substring(prefix.length());
             ReplicaRecord record = ReplicaRecord.decode(value.value());
             // A key that no session deletes would be a replica that gets shards for ever, and never takes them.
@@ -71,17 +80,12 @@ public final class GroupReader {
 
     private void readLocks(String kind) {
         String prefix = GroupNames.stored(group, kind);
-        for (String name : state.locks(numbered(prefix), LOCKS_MAX)) {
+        for (String name : state.locks(GroupNames.numbered(group, kind), LOCKS_MAX)) {
             GroupLock lock = name.indexOf('/', prefix.length()) < 0 ? GroupLock.parse(name) : null;
             if (lock != null) {
                 add(lock, state.lock(name));
             }
         }
-    }
-
-    /** The names in which a digit follows the prefix. Most groups with a longer name are outside this range. */
-    private static KeyRange numbered(String prefix) {
-        return new KeyRange(prefix + '0', prefix + (char) ('9' + 1));
     }
 
     private void add(GroupLock lock, LockView claims) {

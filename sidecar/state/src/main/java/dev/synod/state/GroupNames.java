@@ -41,6 +41,12 @@ public final class GroupNames {
         return group.substring(0, start) + PREFIX + group.substring(start) + '/' + part;
     }
 
+    /** The names of the locks or keys of a group whose part is this word, followed by a number. */
+    public static KeyRange numbered(String group, String word) {
+        String prefix = stored(group, word);
+        return new KeyRange(prefix + '0', prefix + (char) ('9' + 1));
+    }
+
     /**
      * Whether a commit only stores the record of a replica. Like a lock, that is small and ends with its
      * session, and a failover needs it.

@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobSpec;
+import dev.synod.group.GroupReader;
 import dev.synod.group.GroupSettings;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
@@ -320,6 +321,11 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
                     "has %s bytes; allowed for a replica: at most %s".formatted(request.getValue().size(),
                             GroupSettings.VALUE_BYTES_MAX));
+        }
+        if (GroupReader.collides(group.getName())) {
+            return invalid(ErrorReason.ERROR_REASON_NAME_INVALID, "group", """
+                    has a slash before "replica-", "shard-" or "count-" and a digit, as the keys and locks \
+                    of groups have; choose another name""");
         }
         return refusalOfName("group", group.getName(), GroupHold.NAME_ADDITION_MAX);
     }

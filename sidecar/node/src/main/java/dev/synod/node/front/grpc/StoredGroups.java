@@ -48,7 +48,7 @@ final class StoredGroups {
     }
 
     private static KeyRange records(String group) {
-        return KeyRange.prefix(GroupNames.stored(group, GroupNames.REPLICA));
+        return GroupNames.numbered(group, GroupNames.REPLICA);
     }
 
     private List<KeyRange> ranges(String prefix) {

@@ -1,0 +1,331 @@
+package dev.synod.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.RequestWindow;
+import dev.synod.state.Applied;
+import dev.synod.state.Cause;
+import dev.synod.state.Claimant;
+import dev.synod.state.Command;
+import dev.synod.state.CommandCodec;
+import dev.synod.state.GroupNames;
+import dev.synod.state.KeyRange;
+import dev.synod.state.Limits;
+import dev.synod.state.LockMode;
+import dev.synod.state.Operation;
+import dev.synod.state.Reply;
+import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
+import dev.synod.state.StateMachine;
+import dev.synod.state.registry.StoreRegistry;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Replicas of one group around a real state machine, in virtual time. Each message takes a few milliseconds. */
+final class Fleet {
+    static final String GROUP = "default/orders";
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final String OWNER = "replica";
+
+    final StateMachine state = new StateMachine(new UUID(1, 1), StoreRegistry.ALL);
+    final List<Start> starts = new ArrayList<>();
+    /** Refuses all writes of records. */
+    @Nullable CallError refusal;
+
+    private final List<Pod> pods = new ArrayList<>();
+    private final SeededRandom random = new SeededRandom(1);
+    private final PriorityQueue<Task> tasks =
+            new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
+    private long nowNanos;
+    private long taskCount;
+
+    record Start(String pod, int shard, double atSeconds) {}
+
+    private record Task(long atNanos, long number, Runnable action) {}
+
+    Pod join(String identity, int shardCount) {
+        return join(identity, new GroupSettings(shardCount, 0, Bytes.EMPTY, new BitSet()));
+    }
+
+    Pod join(String identity, GroupSettings settings) {
+        pods.add(new Pod(identity, settings));
+        pods.getLast().claim.begin();
+        return pods.getLast();
+    }
+
+    /** Replicas that have settled, after which the list of starts is empty. */
+    List<Pod> settled(int replicas, int shardCount) {
+        List<Pod> joined = new ArrayList<>();
+        for (int i = 0; i < replicas; i++) {
+            joined.add(join("old-" + i, shardCount));
+        }
+        pass(15);
+        starts.clear();
+        return joined;
+    }
+
+    void pass(double seconds) {
+        long endNanos = nowNanos + (long) (seconds * 1e9);
+        while (!tasks.isEmpty() && tasks.element().atNanos <= endNanos) {
+            Task next = tasks.remove();
+            nowNanos = next.atNanos;
+            next.action.run();
+        }
+        nowNanos = endNanos;
+    }
+
+    List<Integer> shares() {
+        return pods.stream().filter(pod -> pod.isAlive && pod.ending == null).map(pod -> pod.blocks.size())
+                .toList();
+    }
+
+    ShardState stateOf(int shard) {
+        return new Plan(GroupReader.read(state, GROUP)).state(shard);
+    }
+
+    Reply apply(Command command) {
+        Applied applied = state.apply(state.appliedIndex() + 1, CommandCodec.encode(command));
+        for (Pod pod : pods) {
+            applied.events().forEach(pod::notice);
+            if (!applied.events().isEmpty()) {
+                pod.showSoon();
+            }
+        }
+        return applied.reply();
+    }
+
+    private Runnable after(long nanos, Runnable action) {
+        var task = new Task(nowNanos + nanos, taskCount++, action);
+        tasks.add(task);
+        return () -> tasks.remove(task);
+    }
+
+    private Runnable soon(Runnable action) {
+        return after(random.between(1, 5) * MILLISECOND_NANOS, action);
+    }
+
+    /** A client, its session and its sidecar. */
+    final class Pod implements GroupOwner, ClaimSession {
+        final GroupClaim claim;
+        final long session;
+        /** The tokens of its blocks. */
+        final TreeMap<Integer, Long> blocks = new TreeMap<>();
+        final List<Warning> warnings = new ArrayList<>();
+        final List<Integer> signalled = new ArrayList<>();
+        /** The shards whose blocks fail at once. */
+        final BitSet failing = new BitSet();
+        boolean ignoresSignals;
+        boolean isBlind;
+        boolean asksForShards = true;
+        @Nullable Ending ending;
+
+        private final String identity;
+        private final int shardCount;
+        private final String id;
+        private final RequestWindow window = new RequestWindow(128);
+        private final TreeMap<String, Claim.Call> waiting = new TreeMap<>();
+        private Consumer<GroupView> changed = view -> {};
+        private boolean isShowing;
+        private boolean isAlive = true;
+
+        private Pod(String identity, GroupSettings settings) {
+            this.identity = identity;
+            this.shardCount = settings.shardCount();
+            this.session = ((Reply.Attached) state.apply(state.appliedIndex() + 1,
+                    CommandCodec.encode(new Command.OpenSession(10_000, identity, List.of(),
+                            Bytes.of(new byte[Limits.SECRET_HASH_BYTES]))))
+                    .reply()).session();
+            this.id = Replica.id(session, OWNER);
+            this.claim = new GroupClaim(this, this, settings, id);
+        }
+
+        void die() {
+            isAlive = false;
+            claim.stop();
+            blocks.clear();
+            apply(new Command.CloseSession(session));
+        }
+
+        void end(int shard, BlockEnd end) {
+            Long token = blocks.remove(shard);
+            if (token != null) {
+                claim.ended(shard, token, end);
+            }
+        }
+
+        private void notice(StateEvent event) {
+            var own = new Claimant(session, OWNER);
+            if (event instanceof StateEvent.LockGranted grant && grant.holder().claimant().equals(own)) {
+                Claim.Call call = waiting.remove(grant.name());
+                if (call != null) {
+                    soon(() -> call.answered(grant.holder().token()));
+                }
+            } else if (event instanceof StateEvent.LockLeft left && left.claimant().equals(own)
+                    && left.cause() == Cause.BROKEN) {
+                claim.lost(Objects.requireNonNull(GroupLock.parse(left.name())), left.token());
+            }
+        }
+
+        private void showSoon() {
+            if (!isShowing) {
+                isShowing = true;
+                soon(() -> {
+                    GroupView view = GroupReader.read(state, GROUP);
+                    isShowing = false;
+                    if (!isBlind) {
+                        after(MILLISECOND_NANOS, () -> changed.accept(view));
+                    }
+                });
+            }
+        }
+
+        @Override
+        public Runnable send(Claim.Call call, GroupLock lock) {
+            String name = "default/" + lock.name("orders");
+            var request = new Request(session, call.requestId(), call.ackedBelow());
+            Command command = switch (call.step()) {
+                case ACQUIRE -> new Command.AcquireLock(request, name, OWNER,
+                        lock.isShared() ? LockMode.SHARED : LockMode.EXCLUSIVE, lock.isShared() ? 0 : 1,
+                        true);
+                case RELEASE -> new Command.ReleaseLock(request, name, OWNER, call.token());
+                default -> new Command.CancelLock(request, name, OWNER);
+            };
+            return soon(() -> {
+                switch (apply(command)) {
+                    case Reply.Queued _ -> waiting.put(name, call);
+                    case Reply.Granted granted -> soon(() -> call.answered(granted.token()));
+                    case Reply.Refused refused when call.step() == Claim.Step.ACQUIRE ->
+                            throw new AssertionError(refused);
+                    default -> soon(() -> call.answered(0));
+                }
+            });
+        }
+
+        @Override
+        public Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed) {
+            String key = GroupNames.stored(GROUP, GroupNames.REPLICA + id);
+            Bytes record = write.record();
+            return soon(() -> {
+                if (refusal != null && record != null) {
+                    failed.accept(refusal);
+                    return;
+                }
+                apply(Command.Commit.of(new Request(session, write.requestId(), write.ackedBelow()),
+                        record == null
+                                ? new Operation.Delete(KeyRange.of(key))
+                                : new Operation.Put(key, record, session)));
+                long revision = state.revision();
+                soon(() -> stored.accept(revision));
+            });
+        }
+
+        @Override
+        public Runnable watch(Consumer<GroupView> listener, Consumer<CallError> failed) {
+            changed = listener;
+            showSoon();
+            return () -> changed = view -> {};
+        }
+
+        @Override
+        public void joined(long revision) {}
+
+        @Override
+        public boolean start(int shard, long token) {
+            if (!asksForShards) {
+                return false;
+            }
+            assertThat(pods).as("no other block has shard %s of %s, or another number", shard, shardCount)
+                    .noneMatch(other -> other.shardCount == shardCount
+                            ? other.blocks.containsKey(shard)
+                            : !other.blocks.isEmpty());
+            starts.add(new Start(identity, shard, nowNanos / 1e9));
+            blocks.put(shard, token);
+            if (failing.get(shard)) {
+                soon(() -> end(shard, new BlockEnd.Failed("broken")));
+            }
+            return true;
+        }
+
+        @Override
+        public void signalled(int shard, Signal signal) {
+            signalled.add(shard);
+            if (!ignoresSignals) {
+                soon(() -> end(shard, new BlockEnd.Returned()));
+            }
+        }
+
+        @Override
+        public void lost(int shard) {
+            blocks.remove(shard);
+        }
+
+        @Override
+        public void unconfirmed(CallError error) {
+            throw new AssertionError(error);
+        }
+
+        @Override
+        public void warn(Warning warning) {
+            warnings.add(warning);
+        }
+
+        @Override
+        public void ended(Ending why) {
+            ending = why;
+        }
+
+        @Override
+        public RequestWindow window() {
+            return window;
+        }
+
+        @Override
+        public long callNanos() {
+            return 5_000 * MILLISECOND_NANOS;
+        }
+
+        @Override
+        public long ttlNanos() {
+            return 10_000 * MILLISECOND_NANOS;
+        }
+
+        @Override
+        public boolean acceptsGrants() {
+            return true;
+        }
+
+        @Override
+        public void giveUp(CallError error) {
+            throw new AssertionError(error);
+        }
+
+        @Override
+        public long nowNanos() {
+            return nowNanos;
+        }
+
+        @Override
+        public long random() {
+            return random.nextLong();
+        }
+
+        @Override
+        public Runnable schedule(long delayNanos, Runnable task) {
+            return after(delayNanos, task);
+        }
+    }
+}

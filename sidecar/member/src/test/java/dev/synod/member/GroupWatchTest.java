@@ -1,0 +1,56 @@
+package dev.synod.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.bytes.Bytes;
+import dev.synod.member.MemberEffects.WatchNotice;
+import dev.synod.state.Command;
+import dev.synod.state.Operation;
+import dev.synod.state.Request;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class GroupWatchTest {
+    private final Cluster cluster = new Cluster(3);
+    private final Cluster.Node leader = cluster.leader();
+
+    private void put(String key) {
+        leader.reply(Command.Commit.of(Request.NONE, new Operation.Put(key, Bytes.EMPTY)));
+    }
+
+    private List<Long> shownRevisions(long watch) {
+        return leader.watched.stream().filter(notice -> notice.id() == watch)
+                .filter(WatchNotice.Reset.class::isInstance)
+                .map(notice -> ((WatchNotice.Reset) notice).revision())
+                .toList();
+    }
+
+    @Test
+    void manyWatchesGetFewerMessagesThanThereAreChangesButAlwaysTheLastState() {
+        long watch = 0;
+        for (int i = 0; i < 200; i++) {
+            watch = leader.watch(new WatchTarget.OfGroup("n/orders"));
+        }
+        long last = watch;
+        cluster.await(() -> leader.watched.size() >= 200);
+
+        for (int i = 0; i < 20; i++) {
+            put("n/_synod-group/orders/replica-" + i);
+        }
+
+        cluster.await(() -> shownRevisions(last).contains(leader.member.state().revision()));
+        assertThat(shownRevisions(last)).hasSizeLessThan(5);
+    }
+
+    @Test
+    void aWatchIgnoresAGroupWhoseNameBeginsWithItsOwn() {
+        long watch = leader.watch(new WatchTarget.OfGroup("n/orders"));
+        cluster.await(() -> !leader.watched.isEmpty());
+
+        put("n/_synod-group/orders/old/replica-1");
+        put("n/_synod-group/orders/replica-1");
+
+        cluster.await(() -> !shownRevisions(watch).isEmpty());
+        assertThat(shownRevisions(watch)).containsExactly(leader.member.state().revision());
+    }
+}
