@@ -80,13 +80,12 @@ final class Failures {
     }
 
     /** Forgets the failures of some shards that work elsewhere. */
-    void forget(Plan plan, Alarm alarm) {
+    void forget(BitSet unwell, Alarm alarm) {
         if (failed.isEmpty()) {
             return;
         }
         long nowNanos = alarm.nowNanos();
-        failed.stream().filter(shard -> plan.shardCount() == ends.length && !plan.isWell(shard))
-                .forEach(shard -> unwellNanos[shard] = nowNanos);
+        failed.stream().filter(unwell::get).forEach(shard -> unwellNanos[shard] = nowNanos);
         while (alarm.hasPassed(forgetNanos)) {
             int[] forgotten = failed.stream().filter(shard -> nowNanos - unwellNanos[shard] >= HEALTHY_NANOS)
                     .limit(forgetCount).toArray();

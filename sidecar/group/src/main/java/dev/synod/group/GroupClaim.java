@@ -64,19 +64,9 @@ public final class GroupClaim {
     private long refusedUntilNanos;
 
     /** The free shards that become overdue at {@link #overdueNanos}. */
-    private BitSet lingering = new BitSet();
+    private final BitSet lingering = new BitSet();
     private final BitSet overdue = new BitSet();
     private long overdueNanos;
-
-    /**
-     * A view, and what follows from it for this replica.
-     *
-     * @param own null while the view lacks its record
-     * @param planned the shards that it keeps or gets; none if its number is not in force
-     */
-    private record Outlook(GroupView view, Plan plan, @Nullable Replica own, BitSet planned,
-            boolean isInForce,
-            boolean usesOtherCount) {}
 
     /**
      * Creates a replica that does nothing until {@link #begin}.
@@ -112,7 +102,7 @@ public final class GroupClaim {
     /** The block that was started with this token has ended. */
     public void ended(int shard, long token, BlockEnd end) {
         handle(() -> shards.ended(shard, token, end,
-                outlook == null ? 0 : outlook.plan.failuresElsewhere(shard, id)));
+                outlook == null ? 0 : outlook.failuresElsewhere(shard)));
     }
 
     /** Gives the shards away, and leaves the group when their blocks have ended. */
@@ -192,15 +182,11 @@ public final class GroupClaim {
 
     private void seen(GroupView view) {
         watchBackoff.reset();
-        var plan = new Plan(view);
+        outlook = new Outlook(view, id, settings.shardCount());
+        lingering.and(outlook.unclaimed);
+        overdue.and(outlook.unclaimed);
         Replica own = view.replica(id);
-        boolean isInForce = plan.shardCount() == settings.shardCount();
-        outlook = new Outlook(view, plan, own, plan.shardsOf(id), isInForce,
-                view.usesOtherCount(settings.shardCount()));
         registration.seen(view.revision(), own == null ? null : own.record());
-        BitSet unclaimed = plan.unclaimed();
-        lingering.and(unclaimed);
-        overdue.and(unclaimed);
         if (joinedNanos == null && view.isFullFor(id)) {
             leave(new Ending.Full());
         } else if (joinedNanos == null && own != null && ending == null) {
@@ -222,7 +208,11 @@ public final class GroupClaim {
         refusedUntilNanos = session.nowNanos() + Timing.REFUSED_NANOS;
         if (error.needsRepair()) {
             owner.warn(new Warning.Delayed(error));
-        } else if (!error.isAboutOneClaim()) {
+            return;
+        }
+        // An agent and its member do not get a new token at the same moment, which must not cost any shard.
+        boolean mayPass = joinedNanos != null && error.code().equals("UNAUTHENTICATED");
+        if (!mayPass && !error.isAboutOneClaim()) {
             leave(new Ending.Failed(error));
         }
     }
@@ -250,7 +240,7 @@ public final class GroupClaim {
                 shards.request(wanted);
             }
             keepCountLock(outlook);
-            failures.forget(outlook.plan, alarm);
+            failures.forget(outlook.unwell, alarm);
             registration.keep(ending != null && holdsNothing() ? null : record(), alarm);
         }
         if (ending != null && holdsNothing() && registration.isGone() && !isStopped) {
@@ -279,7 +269,7 @@ public final class GroupClaim {
             return ReplicaState.SETTLED;
         }
         // After an outage, the other replicas in the view may belong to sessions that are about to end.
-        boolean mayFollowOthers = settings.previous().isEmpty() && now.view.hasStarted();
+        boolean mayFollowOthers = settings.previous().isEmpty() && now.hasGroupStarted;
         return state == ReplicaState.NEW || mayFollowOthers || hasBeenInGroup(Timing.START_NANOS)
                 ? ReplicaState.NEW
                 : ReplicaState.STARTING;
@@ -292,11 +282,11 @@ public final class GroupClaim {
     private void checkCount(Outlook now) {
         if (countLock == null || countLock.state() != LockClaim.State.HELD) {
             isCleared = false;
-        } else if (now.view.revision() >= countLock.token() && !now.usesOtherCount) {
+        } else if (now.revision >= countLock.token() && !now.usesOtherCount) {
             isCleared = true;
         }
-        int inForce = now.plan.shardCount();
-        if (now.own != null && ending == null && settings.shardCount() != 0 && inForce != reportedCount) {
+        int inForce = now.countInForce;
+        if (now.hasOwnRecord && ending == null && settings.shardCount() != 0 && inForce != reportedCount) {
             reportedCount = inForce;
             if (!now.isInForce) {
                 owner.warn(new Warning.OtherCount(inForce));
@@ -340,7 +330,7 @@ public final class GroupClaim {
     private void findOverdueShards(Outlook now) {
         if (lingering.isEmpty() || alarm.hasPassed(overdueNanos)) {
             overdue.or(lingering);
-            lingering = now.plan.unclaimed();
+            lingering.or(now.unclaimed);
             overdueNanos = session.nowNanos() + Timing.OVERDUE_NANOS;
             if (!lingering.isEmpty()) {
                 alarm.ringAt(overdueNanos);
@@ -365,24 +355,24 @@ public final class GroupClaim {
         /** A view can show the grant before its answer arrives, and may already plan the next move. */
         @Override
         public boolean isWanted(int shard) {
-            return wanted.get(shard) || mayStart() && now.own != null && now.own.held().get(shard);
+            return wanted.get(shard) || mayStart() && now.held.get(shard);
         }
 
         @Override
         public @Nullable Signal reasonToGo(int shard, long token) {
             if (ending != null) {
-                boolean mayGo = !now.isInForce || now.plan.isReadyToLeave(shard)
+                boolean mayGo = !now.lackingSuccessor.get(shard)
                         || alarm.hasPassed(leavingNanos + Timing.SUCCESSOR_NANOS);
                 return mayGo ? Signal.LEAVING : null;
             }
             // Without its own record, a view does not count its vote, and plans as if it were leaving.
-            if (now.own == null || now.view.revision() < token) {
+            if (!now.hasOwnRecord || now.revision < token) {
                 return null;
             }
             if (!now.isInForce) {
                 return Signal.OTHER_COUNT;
             }
-            return now.own.held().get(shard) && now.plan.isReadyToMove(shard) ? Signal.BALANCE : null;
+            return now.readyToMove.get(shard) ? Signal.BALANCE : null;
         }
     }
 }

@@ -263,23 +263,15 @@ public final class Plan {
         return shardCount;
     }
 
-    /** The shards that a replica keeps or gets. */
-    BitSet shardsOf(String id) {
-        var shards = new BitSet();
-        for (int shard = 0; shard < shardCount; shard++) {
-            Share target = targets[shard];
-            shards.set(shard, target != null && target.replica.id().equals(id));
-        }
-        return shards;
+    /** Whether this replica keeps or gets the shard. */
+    boolean goesTo(int shard, String id) {
+        Share target = targets[shard];
+        return target != null && target.replica.id().equals(id);
     }
 
-    /** The shards that nobody holds, although a replica should. */
-    BitSet unclaimed() {
-        var shards = new BitSet();
-        for (int shard = 0; shard < shardCount; shard++) {
-            shards.set(shard, holders[shard] == null && targets[shard] != null);
-        }
-        return shards;
+    /** Whether nobody holds the shard, although a replica should. */
+    boolean isUnclaimed(int shard) {
+        return holders[shard] == null && targets[shard] != null;
     }
 
     /** Whether the shard moves for the balance, and its next owner is the first in the queue. */
@@ -287,13 +279,16 @@ public final class Plan {
         return balancing.get(shard) && waiters[shard] != null && waiters[shard].equals(targets[shard]);
     }
 
-    /** Whether a holder that leaves has no reason to wait: a successor is queued, or there will be none. */
-    boolean isReadyToLeave(int shard) {
-        return awaited.get(shard) || targets[shard] == null;
+    /** Whether the shard will have an owner, and nobody is in its queue. */
+    boolean lacksSuccessor(int shard) {
+        return targets[shard] != null && !awaited.get(shard);
     }
 
     /** The number of replicas at which the work of a shard has recently failed, except for one. */
     int failuresElsewhere(int shard, String id) {
+        if (!failed.get(shard)) {
+            return 0;
+        }
         return (int) shares.stream().filter(share -> share.hasFailed(shard) && !share.replica.id().equals(id))
                 .count();
     }

@@ -17,9 +17,9 @@ final class HoldMemory {
     private static final int HOLD_BYTES = 400;
     private static final int JOB_BYTES = 900;
     private static final int SHARD_BYTES = 700;
-    /** A replica keeps a view of its group and a plan, whose sizes depend on the number of shards. */
-    private static final int GROUP_BYTES = 8_192;
-    private static final int GROUP_BYTES_PER_SHARD = 48;
+    /** A replica keeps its record and a watch, and a few facts about each shard of its group. */
+    private static final int GROUP_BYTES = 4_096;
+    private static final int GROUP_BYTES_PER_SHARD = 12;
     private static final int CLIENT_BYTES = 512;
 
     private final SharedLimit.Use share;
