@@ -1,9 +1,10 @@
-import { LockLost } from "./errors.js";
+import { LockLost, SynodError } from "./errors.js";
 import { Alarm, event } from "./waiting.js";
 
 /**
- * One request for a lock, a leadership or a run. It waits, is granted, ends, is dropped, and is freed, in this order.
- * Between its end and its drop, the application may no longer rely on it, but it keeps others out while the work stops.
+ * One request for a lock, a leadership, a run, a place in a group or a shard. It waits, is granted, ends, is dropped,
+ * and is freed, in this order. Between its end and its drop, the application may no longer rely on it, but it keeps
+ * others out while the work stops.
  */
 export class Claim {
   /**
@@ -13,17 +14,24 @@ export class Claim {
   session;
   id = 0;
   token = 0n;
-  /** What the grant of a job says. */
-  grant = { planned: "", attempt: 0, triggered: false };
-  /** The error of the work of a job. */
+  /** What the grant of a job or a shard says. */
+  grant = { planned: "", attempt: 0, triggered: false, shard: 0, lock: "" };
+  /** The error of the work of a job or a shard. */
   failure = "";
-  /** How long the run of a job may continue when its client is closed. */
+  /** How long the work of a job or a group may continue when its client is closed. */
   finishWithinMs = 0;
   /**
-   * What the drop of a job says.
+   * What the drop of a job or a shard says.
    * @type {"NOT_STARTED" | "LOST" | "SUCCEEDED" | "FAILED"}
    */
   outcome = "NOT_STARTED";
+  /**
+   * Of a shard: the claim with which its replica has joined the group.
+   * @type {Claim | undefined}
+   */
+  place;
+  /** Whether the work of a shard must end, although its hold stays valid. */
+  moving = false;
   /** Whether the application got the token. */
   granted = false;
   ended = false;
@@ -32,7 +40,7 @@ export class Claim {
   revoked = false;
   /** The number of callbacks that run under it. */
   blocks = 0;
-  /** @type {import("./errors.js").SynodError | undefined} */
+  /** @type {SynodError | undefined} */
   error;
   /** @type {AbortController} */
   lost = new AbortController();
@@ -57,10 +65,18 @@ export class Claim {
     this.name = name;
     /** @type {"lock" | "election"} */
     this.kind = "election" in request ? "election" : "lock";
-    this.isJob = "job" in request;
+    this.target = ["lock", "election", "job", "group", "shardOf"].find((target) => target in request);
+    this.isJob = this.target === "job";
+    /** Whether the sidecar gives work to it, which a client that stops does not take. */
+    this.isAssigned = this.target !== "lock" && this.target !== "election";
     this.request = request;
     this.waitMs = waitMs;
     this.waitsUntil = performance.now() + waitMs;
+  }
+
+  get title() {
+    if (this.place) return `Shard ${this.grant.shard} of "${this.name}"`;
+    return this.target === "group" ? `The place in the group "${this.name}"` : `"${this.name}"`;
   }
 
   /** Returns the remaining guarantee, and notices if it has ended. */
@@ -73,7 +89,7 @@ export class Claim {
 
   /**
    * With an error, the work gets its signal, and one TTL to stop. Listeners may call the client before this returns.
-   * @param {import("./errors.js").SynodError} [error]
+   * @param {SynodError} [error]
    */
   end(error) {
     if (this.ended) return;
@@ -83,9 +99,15 @@ export class Claim {
     this.over.fire();
     if (!error || !this.granted || !this.session) return;
     this.alarm.set(this.session.ttlMs, () => this.drop(), this.blocks > 0);
-    const message = `"${this.name}" was lost, so stop the work that depends on it. ${error.message}`;
+    const message = `${this.title} was lost, so stop the work that depends on it. ${error.message}`;
     this.error = new LockLost(message, error.reason);
     this.lost.abort(this.error);
+  }
+
+  /** Signals the work of a shard, and gives it all the time that it needs. */
+  move() {
+    this.moving = true;
+    this.lost.abort(new SynodError(`${this.title} moves to another replica, so end its work.`, "MOVED"));
   }
 
   drop() {

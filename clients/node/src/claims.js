@@ -1,5 +1,5 @@
 import { enclosingBlocks } from "./block.js";
-import { closed, isTemporary, notGranted } from "./errors.js";
+import { closed, isTemporary, keepsTrying, notGranted } from "./errors.js";
 import { Session } from "./session.js";
 import { RETRY_MS } from "./sidecar.js";
 import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
@@ -52,8 +52,13 @@ export class Claims {
   /** @type {Promise<void> | undefined} */
   #closing;
   closed = false;
-  /** It takes no further run of a job. */
+  /** It takes no further run of a job, and leaves its groups. */
   stopping = false;
+  /**
+   * The groups in which the client has its one replica.
+   * @type {Set<string>}
+   */
+  groups = new Set();
   /** @type {Set<() => void>} */
   onClose = new Set();
 
@@ -78,7 +83,7 @@ export class Claims {
 
   /** @param {Claim} claim */
   add(claim) {
-    if (this.closed || (this.stopping && claim.isJob)) throw closed();
+    if (this.closed || (this.stopping && claim.isAssigned)) throw closed();
     if (this.#waits.size >= CALLS_MAX) return this.#end(claim, tooManyCalls());
     this.#waits.set(claim, undefined);
     const queue = this.#queues.get(queueOf(claim)) ?? new Turns(WAITS_PER_NAME, (next) => this.#unsent.add(next));
@@ -127,18 +132,20 @@ export class Claims {
     if (!this.stopping) {
       this.stopping = true;
       const mayFinish = this.#granted().some((claim) => claim.finishWithinMs);
-      this.#closing = mayFinish ? this.#finishRuns().then(() => this.#close()) : this.#close();
+      this.#closing = mayFinish ? this.#finishWork().then(() => this.#close()) : this.#close();
     }
     await undefined; // a listener of a signal may call this before #closing is set
     if (!inside) await this.#closing;
   }
 
-  /** Ends the waits for runs, and signals each current run when its time to finish has passed. */
-  async #finishRuns() {
-    for (const claim of [...this.#waits.keys()]) if (claim.isJob) this.#end(claim, closed());
-    const finish = (/** @type {Claim} */ run) =>
-      atMost(run.finishWithinMs, run.freed.fired).then(() => run.end(closed()));
-    await Promise.all(this.#granted().filter((claim) => claim.isJob).map(finish));
+  /** Takes no further run or shard, and ends each current one when its time to finish has passed. */
+  async #finishWork() {
+    for (const claim of [...this.#waits.keys()]) if (claim.isAssigned) this.#end(claim, closed());
+    const assigned = this.#granted().filter((claim) => claim.isAssigned);
+    for (const claim of assigned) if (claim.target === "group") claim.drop(); // the sidecar now moves the shards
+    const finish = (/** @type {Claim} */ claim) =>
+      atMost(claim.finishWithinMs, claim.freed.fired).then(() => claim.end(closed()));
+    await Promise.all(assigned.map(finish));
   }
 
   async #close() {
@@ -250,8 +257,8 @@ export class Claims {
     if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
     if (late || !isPassing(error)) return this.cancel(claim, error);
-    if (claim.isJob && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
-      this.settings.log(`The job "${claim.name}" does not run, and keeps trying. ${error.message}`);
+    if (claim.isAssigned && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
+      this.settings.log(keepsTrying(claim, error));
     }
     this.#waits.set(claim, error);
     this.#postponed.add(claim);
@@ -303,6 +310,6 @@ function isPassing(error) {
  * A claim that tries once must not queue behind those that wait.
  * @param {Claim} claim
  */
-function queueOf({ kind, isJob, name, waitMs }) {
-  return `${waitMs ? "wait" : "try"} ${isJob ? "job" : kind} ${name}`;
+function queueOf({ target, name, waitMs }) {
+  return `${waitMs ? "wait" : "try"} ${target} ${name}`;
 }

@@ -4,16 +4,19 @@ import { Candidate } from "./candidate.js";
 import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
 import { check, closed } from "./errors.js";
+import { Group } from "./group.js";
 import { Hold } from "./hold.js";
-import { finishAtTermination, perform, runAll } from "./job.js";
+import { perform, runAll } from "./job.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
 import { checkWait } from "./waiting.js";
 import { follow } from "./watch.js";
+import { finishAtTermination } from "./work.js";
 
 // The sidecar ends the whole stream after a line that it cannot read, so such requests must not be sent.
 const NAME_BYTES_MAX = 256;
 const CANDIDATE_BYTES_MAX = 4096;
+const REPLICA_BYTES_MAX = 512;
 const SCHEDULE_BYTES_MAX = 1024;
 /** Covers a scheduler of the application whose clock is a little ahead of the sidecar's. */
 const DUE_WAIT_MS = 2000;
@@ -45,6 +48,12 @@ const DUE_WAIT_MS = 2000;
  * @property {number} [timeLimitMs] after this time, the signal of a run aborts, and the run has failed
  * @property {number} [finishWithinMs] how long a run may continue after `close()` or an unhandled SIGTERM; default 0
  * @property {AbortSignal} [signal] ends the wait for a run; a run that has started continues
+ */
+/**
+ * @typedef {object} GroupOptions
+ * @property {number} [shards] at most 1,024; default 0, for a group that only lists its replicas
+ * @property {string | Uint8Array} [value] what others see in `replicas()`, such as an address
+ * @property {number} [maxShards] the greatest number of shards that this replica holds; by default there is no limit
  */
 /**
  * @typedef {object} Conditions
@@ -179,6 +188,20 @@ export class Client {
   }
 
   /**
+   * Returns a group, whose shards are spread evenly over all replicas that join it. This call does not join.
+   * @param {string} name
+   * @param {GroupOptions} [options]
+   */
+  group(name, { shards = 0, value, maxShards } = {}) {
+    checkName(name);
+    return new Group({ name, shards, maxShards }, encodeValue(value, REPLICA_BYTES_MAX), {
+      claims: this.#claims,
+      get: () => this.#call("GroupService/GetGroup", { name }),
+      follow: (read, options) => this.#follow(`observe-group/${encodeURIComponent(name)}`, read, options),
+    });
+  }
+
+  /**
    * Returns the leader of an election, or undefined if it has no candidate.
    * @param {string} name
    * @returns {Promise<Leader | undefined>}
@@ -260,7 +283,8 @@ export class Client {
   /**
    * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
    * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting. Before
-   * all that, runs get their `finishWithinMs`, during which the client still works.
+   * all that, runs get their `finishWithinMs`, and shards get one TTL to move to other replicas, during which the client
+   * still works.
    */
   close() {
     return this.#claims.close();
@@ -358,9 +382,17 @@ function newLock(name, { waitMs, shared, permits } = {}) {
  * @param {number} [waitMs]
  */
 function newCampaign(name, value, waitMs) {
+  return newClaim(name, { election: name, value: encodeValue(value, CANDIDATE_BYTES_MAX) }, waitMs);
+}
+
+/**
+ * @param {string | Uint8Array | undefined} value
+ * @param {number} bytesMax
+ */
+function encodeValue(value, bytesMax) {
   const data = Buffer.from(value ?? "");
-  check(data.length <= CANDIDATE_BYTES_MAX, `the value has ${data.length} bytes; allowed: 4096`, "VALUE_TOO_LARGE");
-  return newClaim(name, { election: name, value: data.toString("base64") }, waitMs);
+  check(data.length <= bytesMax, `the value has ${data.length} bytes; allowed: ${bytesMax}`, "VALUE_TOO_LARGE");
+  return data.toString("base64");
 }
 
 /**

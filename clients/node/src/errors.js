@@ -65,6 +65,15 @@ export function notGranted(name, waitMs, obstacle) {
   return new LockTimeout(message, "LOCK_WAIT_TIMEOUT", obstacle && { cause: obstacle });
 }
 
+/**
+ * The line of the log for a job or a group that the sidecar has refused.
+ * @param {{ name: string, isJob: boolean }} claim
+ * @param {SynodError} error
+ */
+export function keepsTrying({ name, isJob }, error) {
+  return `The ${isJob ? "job" : "replica of the group"} "${name}" does not run, and keeps trying. ${error.message}`;
+}
+
 export function closed() {
   return new SynodError("The client is closed. Create a new one.", "CLIENT_CLOSED");
 }

@@ -12,7 +12,7 @@ export class Hold {
   constructor(claim) {
     this.#claim = claim;
     /** @readonly */
-    this.name = claim.name;
+    this.name = claim.grant.lock || claim.name;
     /** @type {"lock" | "election"} */
     this.kind = claim.kind;
     /**
@@ -42,7 +42,7 @@ export class Hold {
   /** Throws a LockLost unless `held`. */
   ensureHeld() {
     if (this.held) return;
-    throw this.#claim.error ?? new LockLost(`"${this.name}" was released. Acquire it again.`, "LOCK_NOT_HELD");
+    throw this.#claim.error ?? new LockLost(`${this.#claim.title} was released. Acquire it again.`, "LOCK_NOT_HELD");
   }
 
   /** Resolves when the cluster has confirmed the release, or the guarantee ends. It never rejects. */

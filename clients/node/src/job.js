@@ -1,22 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { inspect } from "node:util";
-import { runBlock } from "./block.js";
-import { LockLost } from "./errors.js";
+import { keepsTrying, LockLost } from "./errors.js";
 import { Hold } from "./hold.js";
+import { isFinal, runRecorded, textOf } from "./work.js";
 
 /** @import { Claim } from "./claim.js" */
 /** @import { Claims } from "./claims.js" */
 /** @import { SynodError } from "./errors.js" */
 
 const PAUSE_MS = 1000;
-const ERROR_LENGTH_MAX = 200;
-/** The status of a process that SIGTERM has ended. */
-const TERMINATED = 143;
 
 /** @type {Set<Claim>} */
 const working = new Set();
-/** @type {Set<Claims>} */
-const finishing = new Set();
 
 /** One run of a job. It holds the lock with the name of the job. */
 export class Run extends Hold {
@@ -53,28 +47,10 @@ export async function perform(claim, work) {
   const run = new Run(claim);
   if (working.add(claim).size === 1) process.on("exit", reportExit);
   try {
-    await runBlock(claim, run, () => work(run));
-  } catch (error) {
-    // The detour through bytes replaces half a surrogate pair, which the sidecar cannot read.
-    if (claim.outcome === "FAILED") claim.failure = Buffer.from(textOf(error).slice(0, ERROR_LENGTH_MAX)).toString();
-    throw error;
+    await runRecorded(claim, run, () => work(run));
   } finally {
     if (working.delete(claim) && !working.size) process.off("exit", reportExit);
     await run.release();
-  }
-}
-
-/**
- * Work can throw any value, also one that cannot be converted to a string.
- * @param {any} error
- * @param {string} [field] the field to prefer
- */
-function textOf(error, field) {
-  try {
-    if (field && error?.[field]) return String(error[field]);
-    return typeof error === "string" || error?.stack ? String(error) : inspect(error, { breakLength: Infinity });
-  } catch {
-    return "a value that cannot be shown";
   }
 }
 
@@ -83,21 +59,6 @@ function reportExit() {
   for (const { name } of working) {
     console.error(`The process exits during a run of the job "${name}", which is lost. Await close() first.`);
   }
-}
-
-/**
- * By default, SIGTERM ends the process at once. An application with its own listener calls `close()` itself.
- * @param {Claims} claims
- */
-export function finishAtTermination(claims) {
-  if (claims.stopping || finishing.has(claims)) return;
-  if (finishing.add(claims).size === 1) process.prependListener("SIGTERM", terminate);
-  claims.onClose.add(() => finishing.delete(claims) && !finishing.size && process.off("SIGTERM", terminate));
-}
-
-function terminate() {
-  if (process.listenerCount("SIGTERM") > 1) return void process.off("SIGTERM", terminate);
-  void Promise.all([...finishing].map((claims) => claims.close())).then(() => process.exit(TERMINATED));
 }
 
 /**
@@ -122,8 +83,8 @@ export async function runAll(claims, newClaim, runOnce, signal) {
         const wasStopped = claim.outcome === "NOT_STARTED" || (error instanceof LockLost && error === claim.error);
         if (!wasStopped) claims.settings.log(`A run of the job "${claim.name}" has failed. ${textOf(error, "stack")}`);
       } else if (!isOver()) {
-        if (["ARGUMENT_INVALID", "NAME_INVALID", "PERMISSION_DENIED", "UNIMPLEMENTED"].includes(error.reason)) throw error;
-        if (error.reason !== logged) claims.settings.log(`The job "${claim.name}" does not run, and keeps trying. ${error.message}`);
+        if (isFinal(error)) throw error;
+        if (error.reason !== logged) claims.settings.log(keepsTrying(claim, error));
         logged = error.reason;
         await sleep(PAUSE_MS);
       }

@@ -9,7 +9,27 @@ import { check } from "./errors.js";
 export function escape(text) {
   check(typeof text === "string", `the text has the type ${typeof text}; use a string`);
   if (/^[\w./-]{1,160}$/.test(text)) return text;
-  // Java encodes half of a surrogate pair as a question mark.
-  const hash = createHash("sha256").update(text.replace(/\p{Surrogate}/gu, "?")).digest("hex");
+  const hash = createHash("sha256").update(utf8(text)).digest("hex");
   return `${text.replace(/[^\w./-]/gu, "_").slice(0, 64)}.${hash.slice(0, 32)}`;
+}
+
+/**
+ * The CRC-32 of zlib, which Node offers only from 20.15.
+ * @param {string | Uint8Array} key
+ */
+export function crc32(key) {
+  let crc = ~0;
+  for (const byte of typeof key === "string" ? utf8(key) : key) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
+  }
+  return ~crc >>> 0;
+}
+
+/**
+ * Java encodes half of a surrogate pair as a question mark.
+ * @param {string} text
+ */
+function utf8(text) {
+  return Buffer.from(text.replace(/\p{Surrogate}/gu, "?"));
 }

@@ -44,6 +44,7 @@ export class Session {
   #silentMsMax = SILENCE_MS;
   #hasJobs = false;
   #hasJobControl = false;
+  #hasGroups = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -95,6 +96,8 @@ export class Session {
     const { timeLimit, retries } = Reflect.get(claim.request, "job") ?? {};
     const tooOld = "The sidecar is too old for timeLimitMs and retries. Upgrade it to 0.5.0 or later.";
     check(this.#hasJobControl || !(timeLimit || retries), tooOld, "UNIMPLEMENTED");
+    const lacksGroups = claim.target === "group" && !this.#hasGroups;
+    check(!lacksGroups, "The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED");
     const jobControl = (claim.isJob && this.#hasJobControl) || undefined;
     const bearerToken = this.#sidecar.token();
     const leftMs = Math.max(0, claim.waitsUntil - performance.now());
@@ -108,14 +111,15 @@ export class Session {
 
   /** @param {Claim} claim */
   drop(claim) {
-    const outcome = claim.isJob ? `JOB_OUTCOME_${claim.outcome}` : undefined;
+    const outcome = claim.isJob || claim.place ? `JOB_OUTCOME_${claim.outcome}` : undefined;
     const graceful = claim.outcome === "LOST" && claim.error?.reason === "CLIENT_CLOSED";
-    const report = claim.isJob && this.#hasJobControl ? { error: claim.failure, graceful } : {};
+    const report = outcome && this.#hasJobControl ? { error: claim.failure, graceful } : {};
     if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
-    // The grant of a job may be on its way, so its drop is always awaited.
-    const awaited = claim.isJob ? !this.#failure : claim.granted && this.#guaranteed;
+    // The grant of a job may be on its way, so its drop is always awaited. A group can be joined again only after it.
+    const isPlace = claim.target === "group";
+    const awaited = claim.isJob || isPlace ? !this.#failure : claim.granted && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
-    claim.alarm.set(this.#sidecar.timeoutMs, () => this.#forget(claim));
+    claim.alarm.set(this.#sidecar.timeoutMs + (isPlace ? this.ttlMs : 0), () => this.#forget(claim));
   }
 
   /** Returns the remaining guarantee. If it has ended, all holds are lost before this returns. */
@@ -192,6 +196,7 @@ export class Session {
       this.number = opened.sessionNumber;
       this.#hasJobs = opened.jobs ?? false;
       this.#hasJobControl = opened.jobControl ?? false;
+      this.#hasGroups = opened.groups ?? false;
       this.#key = opened.sessionId ?? "0";
       this.#listener.ready();
     } else if (pong) {
@@ -205,6 +210,8 @@ export class Session {
       known.token = BigInt(granted.fencingToken);
       known.grant = granted;
       this.#handOut(known);
+    } else if (stop && known?.place) {
+      known.move();
     } else if (stop && known && !known.ended) {
       const error = new SynodError(`The run must end: ${stop.message}.`, stop.reason);
       if (known.granted) this.#lose(known, error);
@@ -260,7 +267,7 @@ export class Session {
   #lose(claim, error) {
     if (claim.ended) return;
     claim.end(error);
-    this.#log(claim.lost.signal.reason.message);
+    if (!claim.place?.error) this.#log(`${claim.error?.message}`); // one line is enough for all shards of a replica
   }
 
   /** @param {Claim} claim a wait, which may be sent again */

@@ -7,6 +7,7 @@ import { breakLock, call, isLate, listen, namespace, PATIENCE_MS, queued, run, s
 import "./waits.js"; // in this process, so that all tests share one member
 import "./work.js";
 import "./jobs.js";
+import "./groups.js";
 import "./watches.js";
 
 test("a lock excludes others until its work ends", async () => {

@@ -46,8 +46,8 @@ export async function listen(t, onConnection) {
   return { server, endpoint: `127.0.0.1:${server.address().port}` };
 }
 
-/** A proxy before the member. It can cut or silence its connections, and close new ones while it is `down`. */
-export async function startProxy(t) {
+/** A proxy before a sidecar. It can cut or silence its connections, and close new ones while it is `down`. */
+export async function startProxy(t, target = sidecar.httpEndpoint) {
   const pairs = [];
   const proxy = {
     down: false,
@@ -60,11 +60,12 @@ export async function startProxy(t) {
       proxy.refused++;
       return near.destroy();
     }
-    const far = connect(sidecar.httpEndpoint.split(":")[1], "127.0.0.1");
+    const far = connect(target.split(":")[1], "127.0.0.1");
     near.on("error", () => {}).pipe(far).on("error", () => {}).pipe(near);
     pairs.push([near, far]);
   });
   t.after(proxy.cut);
+  proxy.endpoint = endpoint;
   const lines = logged;
   proxy.client = (options) => sidecar.client({ endpoint, namespace, log: (line) => lines.push(line), ...options });
   return proxy;

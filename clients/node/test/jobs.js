@@ -1,49 +1,14 @@
 // Scheduled jobs, with a real sidecar, and with one that answers only `open` and `ping` by itself.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, LockLost } from "@synod/client";
-import { call, listen, logged, PATIENCE_MS, run as runProgram, synod, until } from "./fixture.js";
+import { LockLost } from "@synod/client";
+import { call, logged, PATIENCE_MS, run as runProgram, synod, until } from "./fixture.js";
+import { startScript } from "./script.js";
 
 /** Its last time is due for a new job, and the next one is almost never during a test. */
 const YEARLY = "@every 8760h";
-
-async function startScript(t, { jobs = true } = {}) {
-  const requests = [];
-  let [pings, send] = [0, undefined];
-  const { endpoint } = await listen(t, (socket) => {
-    t.after(() => socket.destroy());
-    send = (message) => socket.write(`${JSON.stringify(message)}\n`);
-    createInterface(socket).on("error", () => {}).on("line", (line) => {
-      if (!line) socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-hold\r\n\r\n");
-      if (!line.startsWith("{")) return;
-      const { open, ping, close, ...request } = JSON.parse(line);
-      if (ping) pings++;
-      if (open) send({ opened: { jobs } });
-      else if (ping) send({ pong: { ...ping, guaranteedFor: "3600s" } });
-      else if (close) socket.end();
-      else requests.push(request);
-    });
-  });
-  const lines = logged;
-  const next = () => until(() => requests.length).then(() => requests.shift());
-  const script = {
-    requests,
-    client: new Client({ endpoint, ttlMs: 3_600_000, timeoutMs: PATIENCE_MS, log: (line) => lines.push(line) }),
-    hold: async () => (await next()).hold.id,
-    grant: (id, attempt = 1) => (send({ granted: { id, fencingToken: id, planned: "1970-01-01T00:01:00Z", attempt } }), id),
-    end: (id, reason = "DROPPED", code = "OK") => send({ ended: { id, reason, code, message: "" } }),
-    expectDrop: async (id, outcome) => assert.deepEqual(await next(), { drop: { id, outcome: `JOB_OUTCOME_${outcome}` } }),
-    confirm: (id, outcome) => script.expectDrop(id, outcome).then(() => script.end(id)),
-    /** A client that closes its session sends no further ping. */
-    staysOpen(before = pings) {
-      return until(() => pings > before + 1);
-    },
-  };
-  return script;
-}
 
 test("a due run starts once, and can fence a write", async () => {
   const runs = [];
@@ -77,7 +42,7 @@ test("a failed run is recorded, and the job continues", async (t) => {
 });
 
 test("a sidecar without jobs gets no hold", async (t) => {
-  const { client, requests } = await startScript(t, { jobs: false });
+  const { client, requests } = await startScript(t, { opened: {} });
   await assert.rejects(client.runJob("report", "@daily", {}, assert.fail), /0\.4\.0/);
   await client.close();
   assert.deepEqual(requests, []);

@@ -1,0 +1,178 @@
+import { isDeepStrictEqual } from "node:util";
+import { checkWork } from "./block.js";
+import { check } from "./errors.js";
+import { Membership } from "./membership.js";
+import { crc32 } from "./names.js";
+
+/** @import { WatchOptions } from "./client.js" */
+/** @import { Shard, Spec } from "./membership.js" */
+
+const SHARDS_MAX = 1024;
+
+/**
+ * One participant of a group.
+ * @typedef {object} Replica
+ * @property {string} identity
+ * @property {Buffer} value
+ * @property {number[]} shards the shards that it holds, which are shards of `shardCount`
+ * @property {number} shardCount
+ * @property {boolean} leaving
+ * @property {string} id a replica gets a new one each time it joins
+ */
+/**
+ * A group at one moment.
+ * @typedef {object} GroupView
+ * @property {number} shards the number that is in force
+ * @property {Replica[]} replicas sorted by identity
+ * @property {(shard: number) => Replica | undefined} owner like that of the group, without a call
+ */
+
+/** A group, which this process can join or only read. */
+export class Group {
+  #spec;
+  #value;
+  #client;
+  /** @type {Membership | undefined} */
+  #membership;
+
+  /**
+   * Only the client creates groups.
+   * @param {Spec} spec
+   * @param {string} value
+   * @param {{
+   *   claims: import("./claims.js").Claims,
+   *   get: () => Promise<any>,
+   *   follow: (read: (messages: AsyncIterable<any>) => AsyncIterable<GroupView>, options: WatchOptions) => AsyncIterable<GroupView>,
+   * }} client
+   */
+  constructor(spec, value, client) {
+    const { name, shards, maxShards } = spec;
+    check(isBetween(shards, 0, SHARDS_MAX), `shards is ${shards}; allowed: 0 to 1024`);
+    const allowed = maxShards === undefined || isBetween(maxShards, 1, SHARDS_MAX);
+    check(allowed, `maxShards is ${maxShards}; allowed: 1 to 1024, or leave it out for no limit`);
+    this.#spec = spec;
+    this.#value = value;
+    this.#client = client;
+    /** @readonly */
+    this.name = name;
+    /**
+     * The number of shards that was given to `group()`.
+     * @readonly
+     */
+    this.shards = shards;
+  }
+
+  /**
+   * Joins the group, and calls `work` for each shard of this replica, until it has left or the client is closed. The work
+   * must end when `shard.signal` aborts. If it ends earlier, it starts again after a pause; an error is logged.
+   *
+   * This rejects if the group is invalid or not allowed at the first join, or if the sidecar is too old.
+   * @param {(shard: Shard) => unknown} work
+   */
+  async run(work) {
+    checkWork(work);
+    check(this.shards > 0, `the group "${this.name}" has no shards; pass shards to group(), or use join()`);
+    this.#membership = new Membership(this.#client.claims, this.#spec, this.#value, work);
+    await this.#membership.left;
+  }
+
+  /**
+   * Joins a group without shards, so that others find this replica in `replicas()`. It resolves when the replica has
+   * joined, or has left before that, and rejects as `run` does.
+   */
+  async join() {
+    check(!this.shards, `the group "${this.name}" has shards, which need work; use run()`);
+    this.#membership = new Membership(this.#client.claims, this.#spec, this.#value);
+    await Promise.race([this.#membership.joined.fired, this.#membership.left]);
+  }
+
+  /**
+   * Moves the shards to other replicas. A callback that has not ended after one TTL loses its shard, which is released at
+   * most one TTL later. Inside such a callback, this resolves without waiting. The group can be joined again.
+   */
+  async leave() {
+    await this.#membership?.leave();
+  }
+
+  [Symbol.asyncDispose]() {
+    return this.leave();
+  }
+
+  /**
+   * Returns the shard of a key, which is the same in all clients: the CRC-32 of its UTF-8, modulo `shards`.
+   * @param {string | Uint8Array} key
+   */
+  shardOf(key) {
+    check(this.shards > 0, `the group "${this.name}" has no shards; pass shards to group()`);
+    check(typeof key === "string" || ArrayBuffer.isView(key), `the key has the type ${typeof key}; use a string`);
+    return crc32(key) % this.shards;
+  }
+
+  /**
+   * Returns the replica that holds a shard, or undefined. It is undefined while another number of shards is in force.
+   * @param {number} shard
+   */
+  async owner(shard) {
+    const last = (this.shards || SHARDS_MAX) - 1;
+    check(isBetween(shard, 0, last), `the shard is ${shard}; allowed: 0 to ${last}`);
+    return this.#toView((await this.#client.get()).group).owner(shard);
+  }
+
+  /** Returns the live replicas, sorted by identity. */
+  async replicas() {
+    return this.#toView((await this.#client.get()).group).replicas;
+  }
+
+  /**
+   * Yields the group: at once, and after each change. It ends and continues like `watch` of the client.
+   * @param {WatchOptions} [options]
+   * @returns {AsyncGenerator<GroupView, void>}
+   */
+  async *watch(options = {}) {
+    yield* this.#client.follow((messages) => this.#views(messages), options);
+  }
+
+  /** @param {AsyncIterable<any>} messages */
+  async *#views(messages) {
+    let previous;
+    for await (const { group } of messages) {
+      if (!group) continue;
+      const shown = [group.shards, group.replicas.map(toReplica)];
+      if (!isDeepStrictEqual(shown, previous)) yield this.#toView(group);
+      previous = shown;
+    }
+  }
+
+  /**
+   * @param {{ shards: number, replicas: any[] }} group
+   * @returns {GroupView}
+   */
+  #toView(group) {
+    const replicas = group.replicas.map(toReplica);
+    const count = this.shards || group.shards; // the same number means other keys under another count
+    /** @type {Map<number, Replica>} */
+    const owners = new Map();
+    for (const replica of replicas) {
+      if (replica.shardCount === count) for (const shard of replica.shards) owners.set(shard, replica);
+    }
+    return { shards: group.shards, replicas, owner: (shard) => owners.get(shard) };
+  }
+}
+
+/**
+ * @param {any} replica
+ * @returns {Replica}
+ */
+function toReplica({ identity, value, shards, shardCount, state, id }) {
+  const leaving = state === "REPLICA_STATE_LEAVING";
+  return { identity, value: Buffer.from(value, "base64"), shards, shardCount, leaving, id };
+}
+
+/**
+ * @param {number} number
+ * @param {number} least
+ * @param {number} most
+ */
+function isBetween(number, least, most) {
+  return Number.isInteger(number) && number >= least && number <= most;
+}

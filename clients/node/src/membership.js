@@ -1,0 +1,202 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { enclosingBlocks } from "./block.js";
+import { Claim } from "./claim.js";
+import { check, closed, keepsTrying, SynodError } from "./errors.js";
+import { Hold } from "./hold.js";
+import { RETRY_MS } from "./sidecar.js";
+import { atMost, event } from "./waiting.js";
+import { finishAtTermination, isFinal, runRecorded, textOf } from "./work.js";
+
+/** @typedef {{ name: string, shards: number, maxShards?: number }} Spec */
+/** @typedef {(shard: Shard) => unknown} Work */
+
+const PAUSE_MS = 1000;
+
+/** One shard of a group. Its signal also aborts when it must move, but then it stays held until the callback ends. */
+export class Shard extends Hold {
+  #claim;
+
+  /**
+   * Only the client creates shards.
+   * @param {Claim} claim
+   */
+  constructor(claim) {
+    super(claim);
+    this.#claim = claim;
+    /**
+     * Its number, from 0.
+     * @readonly
+     */
+    this.number = claim.grant.shard;
+  }
+
+  /** Whether the work must end although the shard is still held, so that it can store its position. */
+  get moving() {
+    return this.#claim.moving && this.held;
+  }
+}
+
+/**
+ * Keeps a place in a group, and joins again after each loss, until it leaves. The sidecar decides on the shards; this
+ * only starts their blocks.
+ */
+export class Membership {
+  #claims;
+  #spec;
+  #value;
+  #work;
+  /** @type {Claim | undefined} */
+  #place;
+  /** @type {Set<Claim>} */
+  #blocks = new Set();
+  /**
+   * The shards that it holds or has lost.
+   * @type {Map<number, Claim>}
+   */
+  #previous = new Map();
+  #hasJoined = false;
+  #leaving = false;
+  #logged = "";
+  joined = event();
+
+  /**
+   * @param {import("./claims.js").Claims} claims
+   * @param {Spec} spec
+   * @param {string} value
+   * @param {Work} [work]
+   */
+  constructor(claims, spec, value, work) {
+    if (claims.stopping) throw closed();
+    const advice = "Leave first, or use another Client.";
+    check(!claims.groups.has(spec.name), `This client is already in the group "${spec.name}". ${advice}`);
+    claims.groups.add(spec.name);
+    finishAtTermination(claims);
+    this.#claims = claims;
+    this.#spec = spec;
+    this.#value = value;
+    this.#work = work;
+    /** Resolves when the replica has left, and rejects if its first join is refused. */
+    this.left = this.#run().finally(() => claims.groups.delete(spec.name));
+  }
+
+  async leave() {
+    this.#leaving = true;
+    if (this.#place) this.#claims.cancel(this.#place);
+    const inside = enclosingBlocks().some(({ claim }) => this.#blocks.has(claim));
+    if (!inside) await this.left.catch(() => {}); // the call that joined gets the error
+  }
+
+  get #isOver() {
+    return this.#leaving || this.#claims.stopping;
+  }
+
+  async #run() {
+    while (!this.#isOver) await this.#serve();
+    // Work that has not ended in the handover is treated like any block of a closed client.
+    const error = this.#claims.stopping ? closed() : new SynodError("Its replica has left the group.", "GROUP_LEFT");
+    const claims = [...this.#blocks];
+    for (const claim of claims) claim.end(error);
+    await Promise.all(claims.map((claim) => claim.left.fired));
+  }
+
+  /** Joins once, and returns when the sidecar no longer counts this replica, or it has left for one TTL. */
+  async #serve() {
+    const group = { ...this.#spec, previousShards: [...this.#previous.keys()].sort((a, b) => a - b) };
+    const place = (this.#place = this.#ask({ group, value: this.#value }));
+    await place.decided.fired;
+    if (place.granted) {
+      this.#hasJoined = true;
+      this.#logged = "";
+      this.joined.fire();
+      if (this.#work) await this.#takeShards(place, this.#work);
+      await place.over.fired;
+    }
+    place.drop();
+    await atMost(this.#claims.settings.ttlMs, place.freed.fired);
+    if (this.#isOver) return;
+    if (!place.granted) this.#report(place);
+    await sleep(place.granted ? RETRY_MS : PAUSE_MS);
+  }
+
+  /**
+   * @param {Claim} place
+   * @param {Work} work
+   */
+  async #takeShards(place, work) {
+    /** @type {Claim | undefined} */
+    let next;
+    let isFirst = true;
+    void place.over.fired.then(() => next && !next.granted && this.#claims.cancel(next));
+    while (!place.ended && !this.#isOver) {
+      next = this.#ask({ shardOf: this.#spec.name }, place);
+      await next.decided.fired;
+      if (next.granted) {
+        if (isFirst) this.#previous.clear();
+        isFirst = false;
+        this.#logged = "";
+        void this.#perform(next, work);
+      } else if (!place.ended && !this.#isOver) {
+        this.#report(next);
+        await sleep(PAUSE_MS);
+      }
+    }
+  }
+
+  /**
+   * @param {object} request
+   * @param {Claim} [place]
+   */
+  #ask(request, place) {
+    const claim = new Claim(this.#spec.name, request, Infinity);
+    claim.place = place;
+    claim.finishWithinMs = this.#claims.settings.ttlMs;
+    this.#claims.add(claim);
+    return claim;
+  }
+
+  /**
+   * Logs a refusal, or throws it if the replica can never join.
+   * @param {Claim} claim
+   */
+  #report(claim) {
+    const error = /** @type {SynodError} */ (claim.error);
+    if (!this.#hasJoined && isFinal(error)) throw error;
+    if (error.reason !== this.#logged) this.#claims.settings.log(keepsTrying(claim, error));
+    this.#logged = error.reason;
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {Work} work
+   */
+  async #perform(claim, work) {
+    const shard = new Shard(claim);
+    this.#previous.set(shard.number, claim);
+    this.#blocks.add(claim);
+    try {
+      await runRecorded(claim, shard, () => untilMoved(shard, work));
+    } catch (error) {
+      const wasStopped = claim.outcome !== "FAILED" && (error === claim.error || error === shard.signal.reason);
+      const text = `The work of shard ${shard.number} of "${claim.name}" has failed. ${textOf(error, "stack")}`;
+      if (!wasStopped && claim.outcome !== "NOT_STARTED") this.#claims.settings.log(text);
+    }
+    claim.drop();
+    const wasLost = claim.error && claim.error.reason !== "WORK_FAILED";
+    if (!wasLost && this.#previous.get(shard.number) === claim) this.#previous.delete(shard.number);
+    this.#blocks.delete(claim);
+  }
+}
+
+/**
+ * Work that only passes the signal of a move on has ended as it was asked to.
+ * @param {Shard} shard
+ * @param {Work} work
+ */
+async function untilMoved(shard, work) {
+  try {
+    return await work(shard);
+  } catch (error) {
+    const isSignal = error === shard.signal.reason || /** @type {Error} */ (error)?.name === "AbortError";
+    if (!(shard.moving && isSignal)) throw error;
+  }
+}
