@@ -115,7 +115,9 @@ public final class Plan {
         for (int shard = 0; shard < shardCount; shard++) {
             offer(shard, waiters[shard]);
         }
-        for (Share share : shares) {
+        // A client can lose its session again while it returns, and its earlier record stays for a TTL.
+        var newestFirst = Comparator.<Share>comparingLong(share -> -share.replica.joinRevision());
+        for (Share share : shares.stream().sorted(newestFirst).toList()) {
             share.replica.record().settings().previous().stream().forEach(shard -> offer(shard, share));
         }
         failed.stream().filter(shard -> targets[shard] == null)
