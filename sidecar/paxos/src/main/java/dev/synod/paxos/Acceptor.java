@@ -110,7 +110,7 @@ final class Acceptor {
     }
 
     private void promise(Ballot ballot) {
-        core.stepDown();
+        core.roles.stepDown();
         clear();
         core.forgetLeader();
         core.election.postpone();
@@ -191,8 +191,8 @@ final class Acceptor {
     }
 
     void onSync(UUID from, Message.Sync sync) {
-        if (!promisedExactly(from, sync.ballot()) || core.role == Role.LEADER
-                || core.role == Role.PREPARING) {
+        if (!promisedExactly(from, sync.ballot()) || core.role() == Role.LEADER
+                || core.role() == Role.PREPARING) {
             return;
         }
         core.hearLeader(from);
@@ -279,7 +279,7 @@ final class Acceptor {
             if (entry.index() <= through
                     && core.log.holds(entry.index())
                     && !core.log.get(entry.index()).isSameProposalAs(entry)) {
-                core.becomeFaulty(invariant + " broken: entry " + entry.index() + " of accepted ballot "
+                core.roles.becomeFaulty(invariant + " broken: entry " + entry.index() + " of accepted ballot "
                         + core.accepted + " is proposed at " + core.log.get(entry.index()).proposedAt()
                         + ", the leader of " + core.promised + " sent one proposed at "
                         + entry.proposedAt());
@@ -352,8 +352,8 @@ final class Acceptor {
     }
 
     void onAccept(UUID from, Message.Accept accept) {
-        if (!promisedExactly(from, accept.ballot()) || core.role == Role.LEADER
-                || core.role == Role.PREPARING) {
+        if (!promisedExactly(from, accept.ballot()) || core.role() == Role.LEADER
+                || core.role() == Role.PREPARING) {
             return;
         }
         core.hearLeader(from);
@@ -413,8 +413,8 @@ final class Acceptor {
             return;
         }
         if (!promisedExactly(from, heartbeat.ballot())
-                || core.role == Role.LEADER
-                || core.role == Role.PREPARING) {
+                || core.role() == Role.LEADER
+                || core.role() == Role.PREPARING) {
             return;
         }
         core.hearLeader(from);
@@ -463,7 +463,7 @@ final class Acceptor {
      * disk does not campaign: it could not adopt a log, and the current leader can still serve reads.
      */
     void onTransfer(UUID from, Message.Transfer transfer) {
-        if (core.role == Role.FOLLOWER
+        if (core.role() == Role.FOLLOWER
                 && !core.space.isExhausted()
                 && core.promised.equals(transfer.ballot())
                 && isOwner(from, transfer.ballot())

@@ -56,7 +56,7 @@ final class Core {
     long promiseSequence;
     private long hintedDecided;
 
-    Role role = Role.FOLLOWER;
+    final RoleState roles;
     @Nullable UUID leader;
     final LeaderContact contact;
     /** Highest round seen in this epoch, from any member. */
@@ -112,7 +112,7 @@ final class Core {
         this.transfer = new SnapshotTransfer(this, recovered.staged());
         restoreDecided(recovered);
         roundSeen = promised.round();
-        role = idleRole();
+        roles = new RoleState(this, recovered.fault() != null);
         checkInvariants();
         election.startUp();
     }
@@ -163,7 +163,7 @@ final class Core {
         promiseSequence = other.promiseSequence;
         hintedDecided = other.hintedDecided;
         space = new LogSpace(log, options, other.space);
-        role = other.role;
+        roles = other.roles.copy(this);
         leader = other.leader;
         contact = other.contact.copy(this);
         time = other.time.copy();
@@ -221,7 +221,7 @@ final class Core {
             throw new InvariantViolation(
                     "I2", "decided " + decided + " outside the log " + log.base() + ".." + log.last());
         }
-        if (role == Role.LEADER) {
+        if (role() == Role.LEADER) {
             leadership.followers().checkInvariants();
         }
     }
@@ -346,16 +346,16 @@ final class Core {
 
     // ---- who leads ----------------------------------------------------------------------------------------
 
-    Role idleRole() {
-        return mayVote() ? Role.FOLLOWER : Role.OBSERVER;
+    Role role() {
+        return roles.current();
     }
 
     /** A sign of life of the leader of the promised ballot. */
     void hearLeader(UUID from) {
         contact.hear(from);
         leader = from;
-        if (role == Role.PROBING) {
-            role = Role.FOLLOWER;
+        if (role() == Role.PROBING) {
+            roles.becomeFollower();
         }
         election.follow();
     }
@@ -368,12 +368,12 @@ final class Core {
 
     /** Whether this member leads, or has heard a leader so recently that it probably runs. */
     boolean hearsLeader() {
-        return role == Role.LEADER ? !options.timersOff() : contact.isHeard();
+        return role() == Role.LEADER ? !options.timersOff() : contact.isHeard();
     }
 
     /** Whether this voter grants no probe, and promises no other candidate (stickiness). */
     boolean sticksToLeader() {
-        return hearsLeader() && (role == Role.LEADER || !contact.isStalled());
+        return hearsLeader() && (role() == Role.LEADER || !contact.isStalled());
     }
 
     void forgetLeaderIfSilent() {
@@ -404,27 +404,6 @@ final class Core {
         }
     }
 
-    /** Gives up a candidacy or leadership; the promised and the accepted ballot do not change. */
-    void stepDown() {
-        if (role == Role.FAULTY) {
-            return;
-        }
-        if (role == Role.LEADER) {
-            forgetLeader();
-        }
-        leadership.clear();
-        election.clear();
-        reads.refuseAll();
-        role = idleRole();
-    }
-
-    /** The member stays silent from now on: the operator must replace it. */
-    void becomeFaulty(String why) {
-        stepDown();
-        role = Role.FAULTY;
-        out.faulty(why);
-    }
-
     // ---- deciding -----------------------------------------------------------------------------------------
 
     /**
@@ -443,7 +422,7 @@ final class Core {
                     throw new InvariantViolation("I12",
                             "entries after StopSign " + i + " up to " + log.last());
                 }
-                enterEpoch(new Seal(i, ballot), List.of(), role == Role.LEADER);
+                enterEpoch(new Seal(i, ballot), List.of(), role() == Role.LEADER);
                 return;
             }
             configuration = configuration.after(payload);
@@ -462,7 +441,7 @@ final class Core {
      */
     void enterEpoch(Seal newSeal, List<Entry> fetched, boolean asDecider) {
         if (!asDecider) {
-            stepDown(); // it neither campaigns nor hands leadership over
+            roles.stepDown(); // it neither campaigns nor hands leadership over
         }
         handover.rememberSuccessors();
         long keep = fetched.isEmpty() ? newSeal.index() : decided;
@@ -516,14 +495,13 @@ final class Core {
 
     private void arriveInEpoch(Seal newSeal, boolean asDecider) {
         Ballot bottom = Ballot.bottomOf(configuration.epoch());
-        stepDown();
+        roles.stepDown();
         seal = newSeal;
         promised = Ballot.max(promised, bottom);
         accepted = bottom;
         roundSeen = 0;
         epochSequence = appendedSequence;
         forgetLeader();
-        role = idleRole();
         learner.entered();
         acceptor.clear();
         out.decidedUpTo(decided);
@@ -538,7 +516,7 @@ final class Core {
     /** See {@link Replica#fingerprint()}. */
     long fingerprint() {
         long h = Fingerprint.add(Fingerprint.add(Fingerprint.add(0, self), incarnation), nonce);
-        h = Fingerprint.add(h, role.ordinal());
+        h = Fingerprint.add(h, role().ordinal());
         h = Fingerprint.add(Fingerprint.add(h, promised), accepted);
         h = Fingerprint.add(Fingerprint.add(h, seal.index()), seal.ballot());
         h = Fingerprint.add(h, Fingerprint.configuration(configuration));

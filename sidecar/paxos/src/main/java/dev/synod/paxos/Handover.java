@@ -172,7 +172,7 @@ final class Handover {
      * not lead.
      */
     void rememberSuccessors() {
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             successors = List.of();
             return;
         }

@@ -107,7 +107,7 @@ final class LeaderContact {
 
     /** Called at the end of each step, with whether it has decided entries or promised a ballot. */
     void stepped(boolean advanced) {
-        lags &= core.role != Role.LEADER; // a leader gets no heartbeat that would clear it
+        lags &= core.role() != Role.LEADER; // a leader gets no heartbeat that would clear it
         if (advanced || (core.log.last() == core.decided && core.accepted.equals(core.promised))) {
             progressNanos = core.nowNanos;
         }
@@ -160,6 +160,6 @@ final class LeaderContact {
 
     /** Whether this member needs more than an election timeout to learn decided entries, for any reason. */
     boolean lags() {
-        return core.role != Role.LEADER && lags;
+        return core.role() != Role.LEADER && lags;
     }
 }

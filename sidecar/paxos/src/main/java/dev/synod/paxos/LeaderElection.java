@@ -183,7 +183,7 @@ final class LeaderElection {
     void linkClosed(UUID peer) {
         if (peer.equals(core.leader) && followsPreviousLeader()) {
             core.forgetLeader(); // the election of its successor is under way
-        } else if (core.role != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
+        } else if (core.role() != Role.LEADER && (peer.equals(core.leader) || awaitsCandidate(peer))) {
             core.forgetLeader();
             probeSoon();
         }
@@ -192,7 +192,7 @@ final class LeaderElection {
     /** Whether this voter has promised {@code peer}, and waits only for that one to lead. */
     private boolean awaitsCandidate(UUID peer) {
         MemberRef candidate = core.configuration.voterNumbered(core.promised.member());
-        return core.role == Role.FOLLOWER && core.leader == null
+        return core.role() == Role.FOLLOWER && core.leader == null
                 && !gaveWay.contains(GiveWay.NEEDS_SNAPSHOT) && !gaveWay.contains(GiveWay.FULL_DISK)
                 && candidate != null && candidate.uuid().equals(peer);
     }
@@ -201,7 +201,7 @@ final class LeaderElection {
         if (core.promising()) {
             return Long.MAX_VALUE;
         }
-        return switch (core.role) {
+        return switch (core.role()) {
             case FOLLOWER -> core.enteringEpoch() ? Long.MAX_VALUE : deadlineNanos;
             case PROBING, PREPARING -> Math.min(deadlineNanos, resendNanos);
             case LEADER, OBSERVER, FAULTY -> Long.MAX_VALUE;
@@ -212,20 +212,20 @@ final class LeaderElection {
         if (core.options.timersOff() || core.promising()) {
             return;
         }
-        switch (core.role) {
+        switch (core.role()) {
             case FOLLOWER, PROBING -> {
                 if (core.enteringEpoch()) {
                     return; // it probes as soon as its epoch or activation is durable
                 }
                 if (core.nowNanos >= deadlineNanos) {
                     probe();
-                } else if (core.role == Role.PROBING && core.nowNanos >= resendNanos) {
+                } else if (core.role() == Role.PROBING && core.nowNanos >= resendNanos) {
                     sendProbes();
                 }
             }
             case PREPARING -> {
                 if (core.nowNanos >= deadlineNanos) {
-                    core.stepDown();
+                    core.roles.stepDown();
                     probe();
                 } else if (core.nowNanos >= resendNanos) {
                     resend();
@@ -264,7 +264,7 @@ final class LeaderElection {
         ballot = Ballot.bottomOf(core.epoch());
         gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
         boolean handedOver = core.learner.takesOver(core.epoch());
-        if ((decidedAsLeader || handedOver) && core.role == Role.FOLLOWER) {
+        if ((decidedAsLeader || handedOver) && core.role() == Role.FOLLOWER) {
             campaign(null);
         }
     }
@@ -272,6 +272,9 @@ final class LeaderElection {
     // ---- probing ------------------------------------------------------------------------------------------
 
     private void probe() {
+        if (core.role() == Role.OBSERVER) {
+            return; // it stepped down, and a peer's false snapshot had removed it from the voters
+        }
         core.forgetLeaderIfSilent();
         setTimer(spread(core.timers.probeNanos()));
         resendNanos = Long.MAX_VALUE;
@@ -282,7 +285,7 @@ final class LeaderElection {
         if (core.space.isExhausted() && core.electorate().size() > 1 && giveWayOnce(GiveWay.FULL_DISK)) {
             return;
         }
-        core.role = Role.PROBING;
+        core.roles.becomeProbing();
         probeId++;
         behind = false;
         granted.clear();
@@ -313,13 +316,13 @@ final class LeaderElection {
         // A second candidate would undo the syncs of the first one, and need this disk just as much.
         boolean grant = !core.sticksToLeader() && !core.promising() && core.nowNanos >= grantsFromNanos;
         core.send(from, new Message.ProbeReply(probe.id(), grant, core.transfer.baseFor(core.decided)));
-        if (!grant && core.role == Role.LEADER) {
+        if (!grant && core.role() == Role.LEADER) {
             core.leadership.greet(from);
         }
         MemberRef rival = core.configuration.member(from);
-        if (grant && core.role == Role.PROBING && rival != null && rival.number() > core.ownNumber()
+        if (grant && core.role() == Role.PROBING && rival != null && rival.number() > core.ownNumber()
                 && giveWayOnce(GiveWay.RIVAL)) {
-            core.role = Role.FOLLOWER;
+            core.roles.becomeFollower();
             awaitsDisk = false;
         }
     }
@@ -340,7 +343,8 @@ final class LeaderElection {
     }
 
     void onProbeReply(UUID from, Message.ProbeReply reply) {
-        if (core.role != Role.PROBING || reply.id() != probeId || !reply.granted() || !core.isElector(from)) {
+        if (core.role() != Role.PROBING || reply.id() != probeId || !reply.granted()
+                || !core.isElector(from)) {
             return;
         }
         behind |= reply.base() > core.log.last();
@@ -361,7 +365,7 @@ final class LeaderElection {
             return;
         }
         if (behind && giveWayOnce(GiveWay.NEEDS_SNAPSHOT)) {
-            core.role = Role.FOLLOWER;
+            core.roles.becomeFollower();
             return;
         }
         campaign(null);
@@ -389,9 +393,7 @@ final class LeaderElection {
         ballot = new Ballot(core.epoch(), rounds + 1, number);
         core.roundSeen = ballot.round();
         transferredBy = handedOverBy;
-        core.role = Role.PREPARING;
-        core.forgetLeader();
-        core.acceptor.clear();
+        core.roles.becomePreparing();
         setTimer(spread(core.patienceNanos()));
         promise(ballot);
         resendNanos = core.nowNanos + core.timers.resendNanos();
@@ -444,11 +446,11 @@ final class LeaderElection {
             return;
         }
         core.peers.promised(from, promise);
-        if (core.role == Role.LEADER) {
+        if (core.role() == Role.LEADER) {
             core.leadership.onPromise(from, promise);
             return;
         }
-        if (core.role != Role.PREPARING) {
+        if (core.role() != Role.PREPARING) {
             return;
         }
         Vote vote = vote(from);
@@ -474,7 +476,7 @@ final class LeaderElection {
      * a hung disk would keep a candidacy alive that fails for another reason.
      */
     void onHeartbeatAck(UUID from, Message.HeartbeatAck ack) {
-        if (core.role == Role.PREPARING && ack.ballot().equals(ballot) && core.isElector(from)
+        if (core.role() == Role.PREPARING && ack.ballot().equals(ballot) && core.isElector(from)
                 && vote(from) == null && 1 + votes.size() < core.prepareQuorum()) {
             extendCandidacy();
         }
@@ -491,16 +493,16 @@ final class LeaderElection {
                 || !ballot.isBelow(nack.promised())) {
             return;
         }
-        if (core.role == Role.PREPARING && nack.refused().equals(ballot)) {
-            core.stepDown();
-        } else if (core.role == Role.LEADER && nack.refused().equals(ballot)) {
+        if (core.role() == Role.PREPARING && nack.refused().equals(ballot)) {
+            core.roles.stepDown();
+        } else if (core.role() == Role.LEADER && nack.refused().equals(ballot)) {
             // Either this process did not run for a while and there is another leader, which must not be
             // disturbed, or one voter promised a candidate that never became leader. Its old followers grant
             // the probe, and a higher ballot brings that voter back without an election by timer. Not done
             // against a voter that this leader handed over to, nor with a full disk, on which it could not
             // adopt a log.
             boolean leaves = core.handover.underWay() || core.space.isExhausted();
-            core.stepDown();
+            core.roles.stepDown();
             if (!leaves && core.options.timersOff()) {
                 campaign(null);
             } else if (!leaves) {
@@ -512,7 +514,7 @@ final class LeaderElection {
     // ---- adopting -----------------------------------------------------------------------------------------
 
     void durable() {
-        if (core.role == Role.PREPARING) {
+        if (core.role() == Role.PREPARING) {
             tryAdopt();
         }
     }
@@ -522,7 +524,7 @@ final class LeaderElection {
     }
 
     void tryAdopt() {
-        if (core.role != Role.PREPARING
+        if (core.role() != Role.PREPARING
                 || !ownPromiseDurable()
                 || core.space.diskShut()
                 || 1 + votes.size() < core.prepareQuorum()) {
@@ -622,9 +624,7 @@ final class LeaderElection {
         if (leaderStart) {
             core.append(new Entry(adoptedLast + 1, ballot, Payload.LeaderStart.INSTANCE));
         }
-        core.role = Role.LEADER;
-        core.leader = core.self;
-        core.contact.leaderTimeout().leads();
+        core.roles.becomeLeader();
         gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
         core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
         for (Vote vote : votes) {
@@ -636,7 +636,7 @@ final class LeaderElection {
     }
 
     long fingerprint(long hash) {
-        long ownPromise = core.role == Role.PREPARING ? core.unfinished(core.promiseSequence) : 0;
+        long ownPromise = core.role() == Role.PREPARING ? core.unfinished(core.promiseSequence) : 0;
         long h = Fingerprint.add(Fingerprint.add(hash, ballot), ownPromise);
         h = Fingerprint.add(Fingerprint.add(h, transferredBy), probeId);
         if (core.durableSequence < uncountedSequence) {

@@ -87,16 +87,16 @@ final class Leadership {
     // ---- time ---------------------------------------------------------------------------------------------
 
     long nextDeadlineNanos() {
-        return core.role == Role.LEADER ? heartbeatNanos : Long.MAX_VALUE;
+        return core.role() == Role.LEADER ? heartbeatNanos : Long.MAX_VALUE;
     }
 
     void tick() {
-        if (core.role != Role.LEADER || core.nowNanos < heartbeatNanos
+        if (core.role() != Role.LEADER || core.nowNanos < heartbeatNanos
                 || core.options.timersOff()) {
             return;
         }
         if (!followers.hearQuorum()) {
-            core.stepDown();
+            core.roles.stepDown();
             return;
         }
         heartbeatNanos = core.nowNanos + core.timers.heartbeatNanos();
@@ -202,7 +202,7 @@ final class Leadership {
 
     void onPrepareRequest(UUID from, Message.PrepareRequest request) {
         Progress peer = followers.of(from);
-        if (core.role == Role.LEADER && peer != null && core.isElector(from)
+        if (core.role() == Role.LEADER && peer != null && core.isElector(from)
                 && request.ballot().equals(ballot)) {
             core.election.prepareAgain(from);
         }
@@ -238,7 +238,7 @@ final class Leadership {
     }
 
     long proposalsUndecided() {
-        return core.role == Role.LEADER && startIndex != 0
+        return core.role() == Role.LEADER && startIndex != 0
                 ? core.log.last() - Math.max(core.decided, startIndex)
                 : 0;
     }
@@ -251,7 +251,7 @@ final class Leadership {
 
     /** Why leadership cannot be handed over now, or null; a full disk does not prevent it. */
     Effects.@Nullable Refusal refusalOfTransfer() {
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             return Effects.Refusal.NOT_LEADER;
         }
         return stopIndex != 0 || core.handover.underWay() ? Effects.Refusal.CHANGING : null;
@@ -335,7 +335,7 @@ final class Leadership {
     void onAccepted(UUID from, Message.Accepted accepted) {
         core.peers.acknowledged(from, accepted.ballot(), accepted.upTo());
         Progress peer = followers.of(from);
-        if (core.role != Role.LEADER || peer == null || !core.isElector(from)
+        if (core.role() != Role.LEADER || peer == null || !core.isElector(from)
                 || !accepted.ballot().equals(ballot)) {
             return;
         }
@@ -357,7 +357,7 @@ final class Leadership {
         peer.next = Math.max(peer.next, peer.match + 1);
         long decidedBefore = core.decided;
         decideWhatQuorumHolds();
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             return;
         }
         if (synchronised && core.decided == decidedBefore) {
@@ -373,7 +373,7 @@ final class Leadership {
             ownMatch = Math.max(ownMatch, ownWrites.removeFirst()[1]);
             moved = true;
         }
-        if (moved && core.role == Role.LEADER) {
+        if (moved && core.role() == Role.LEADER) {
             decideWhatQuorumHolds();
         }
     }
@@ -388,7 +388,7 @@ final class Leadership {
             return;
         }
         core.decide(index, ballot);
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             return;
         }
         core.reads.decidedAdvanced();
@@ -414,7 +414,7 @@ final class Leadership {
     /** An observer requests decided entries from {@code from} on; it has all earlier ones. */
     void onObserverFetch(UUID observer, long from) {
         Progress peer = followers.of(observer);
-        if (core.role != Role.LEADER || peer == null || from - 1 > core.log.last()) {
+        if (core.role() != Role.LEADER || peer == null || from - 1 > core.log.last()) {
             return; // every decided entry is in the leader's log
         }
         peer.heardNanos = core.nowNanos;
@@ -435,7 +435,7 @@ final class Leadership {
 
     void onHeartbeatAck(Envelope envelope, Message.HeartbeatAck ack) {
         Progress peer = followers.of(envelope.from());
-        if (core.role != Role.LEADER
+        if (core.role() != Role.LEADER
                 || peer == null
                 || !ack.ballot().equals(ballot)
                 || ack.readSequence() > core.reads.sequence()) {
@@ -465,12 +465,12 @@ final class Leadership {
      */
     boolean servesReads() {
         boolean startDecided = startIndex != 0 && core.decided >= startIndex;
-        return core.role == Role.LEADER && startDecided;
+        return core.role() == Role.LEADER && startDecided;
     }
 
     /** Whether reads must be refused rather than wait: the leader is about to hand over. */
     boolean refusesReads() {
-        return core.role != Role.LEADER || readsStopped || core.handover.underWay();
+        return core.role() != Role.LEADER || readsStopped || core.handover.underWay();
     }
 
     // ---- change of voters ---------------------------------------------------------------------------------
@@ -535,7 +535,7 @@ final class Leadership {
     }
 
     long fingerprint(long hash) {
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             return hash; // all fields are reset when it leads again
         }
         long h = Fingerprint.add(Fingerprint.add(hash, startIndex), stopIndex);

@@ -144,7 +144,7 @@ final class Learner {
             telling = false;
         } else if (core.established()) {
             sendSealed(from, false);
-        } else if (sealed.campaign() && core.role == Role.FOLLOWER && !core.hearsLeader()) {
+        } else if (sealed.campaign() && core.role() == Role.FOLLOWER && !core.hearsLeader()) {
             core.election.campaign(null);
         }
     }
@@ -252,7 +252,7 @@ final class Learner {
     }
 
     long nextDeadlineNanos() {
-        if (core.options.timersOff() || core.role == Role.FAULTY) {
+        if (core.options.timersOff() || core.role() == Role.FAULTY) {
             return Long.MAX_VALUE;
         }
         long deadline = telling && !core.enteringEpoch() ? tellNanos : Long.MAX_VALUE;
@@ -268,7 +268,7 @@ final class Learner {
      * epoch is gone, and the member that notified it may have restarted since.
      */
     private boolean isObserving() {
-        return core.role == Role.OBSERVER
+        return core.role() == Role.OBSERVER
                 && !core.blank()
                 && (core.configuration.isObserver(core.self) || fetchedForEpoch > core.epoch());
     }
@@ -298,7 +298,7 @@ final class Learner {
             if (own != null) {
                 core.send(from, new Message.SnapshotOffer(own.ref()));
             }
-        } else if (core.role == Role.LEADER && core.configuration.isObserver(from)) {
+        } else if (core.role() == Role.LEADER && core.configuration.isObserver(from)) {
             core.leadership.onObserverFetch(from, fetch.from());
         } else if (fetch.from() <= core.decided) {
             sendChunk(from, fetch.from());
@@ -341,7 +341,7 @@ final class Learner {
         } else if (fetchedThrough() >= envelope.seal().index()) {
             enterByFetched(envelope);
         }
-        if (chunk.decided() > fetchedThrough() || core.role == Role.OBSERVER) {
+        if (chunk.decided() > fetchedThrough() || core.role() == Role.OBSERVER) {
             fetchNow(envelope.from());
         }
     }
@@ -421,7 +421,9 @@ final class Learner {
         } else {
             core.install(snapshot);
             core.seal = snapshot.seal();
-            core.role = core.idleRole();
+            if (core.roles.mayBecomeVoter()) {
+                core.roles.becomeVoter();
+            }
             forgetFetched();
             core.transfer.forgetComplete();
         }

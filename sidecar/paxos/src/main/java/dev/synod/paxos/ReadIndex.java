@@ -81,7 +81,7 @@ final class ReadIndex {
     // ---- asking -------------------------------------------------------------------------------------------
 
     void onRead(long id) {
-        if (core.role == Role.LEADER) {
+        if (core.role() == Role.LEADER) {
             admit(new Waiting(id, null, core.nowNanos));
             return;
         }
@@ -102,7 +102,7 @@ final class ReadIndex {
      * @param promised the ballot that this member had promised when it asked
      */
     void onReadRequest(UUID from, Ballot promised, Message.ReadRequest request) {
-        if (core.role != Role.LEADER) {
+        if (core.role() != Role.LEADER) {
             core.send(from, new Message.ReadReply(request.id(), -1));
             return;
         }

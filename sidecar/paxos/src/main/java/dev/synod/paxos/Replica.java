@@ -30,9 +30,6 @@ public final class Replica {
      */
     public Replica(Recovered recovered, Options options, SeededRandom random, long nowNanos) {
         core = new Core(recovered, options, random, nowNanos);
-        if (recovered.fault() != null) {
-            core.role = Role.FAULTY;
-        }
     }
 
     private Replica(Core core) {
@@ -49,7 +46,7 @@ public final class Replica {
      */
     public void step(long nowNanos, Event event, Effects out) {
         core.begin(runningNanos(nowNanos), out);
-        if (core.role == Role.FAULTY) {
+        if (core.role() == Role.FAULTY) {
             refuse(event);
             return;
         }
@@ -143,7 +140,7 @@ public final class Replica {
 
     private void addObserver(Event.AddObserver add) {
         String wrong = Reconfiguration.wrongObserver(core, add);
-        if (core.role == Role.LEADER && wrong != null) {
+        if (core.role() == Role.LEADER && wrong != null) {
             core.out.refuse(Effects.Refusal.NOT_ALLOWED, wrong);
         } else {
             core.leadership.proposePayload(new Payload.AddObserver(add.uuid(), add.address()));
@@ -155,7 +152,9 @@ public final class Replica {
             core.activated = true;
             core.write(new WalRecord.Activated());
             core.epochSequence = core.appendedSequence; // a member votes only with its activation durable
-            core.role = core.idleRole();
+            if (core.roles.mayBecomeVoter()) {
+                core.roles.becomeVoter();
+            }
             core.election.startUp();
         }
     }
@@ -285,7 +284,7 @@ public final class Replica {
         boolean newer = refused.incarnation() > core.incarnation
                 || (refused.incarnation() == core.incarnation && refused.nonce() != core.nonce);
         if (newer) {
-            core.becomeFaulty(
+            core.roles.becomeFaulty(
                     "another process runs with this volume's identity: incarnation " + refused.incarnation()
                             + " is known, this is " + core.incarnation);
             return;
@@ -295,7 +294,7 @@ public final class Replica {
                         || Peers.isBelow(core.startAccepted, core.startLast, refused.accepted(),
                                 refused.index()));
         if (forgot) {
-            core.becomeFaulty("the volume forgot what it acknowledged: a peer remembers promised "
+            core.roles.becomeFaulty("the volume forgot what it acknowledged: a peer remembers promised "
                     + refused.promised()
                     + " and log " + refused.accepted() + "/" + refused.index() + ", it started with promised "
                     + core.startPromised + " and log " + core.startAccepted + "/" + core.startLast);
@@ -310,7 +309,7 @@ public final class Replica {
     }
 
     private long dueNanos() {
-        if (core.role == Role.FAULTY || core.options.timersOff()) {
+        if (core.role() == Role.FAULTY || core.options.timersOff()) {
             return Long.MAX_VALUE;
         }
         long deadline = Math.min(core.leadership.nextDeadlineNanos(), core.election.nextDeadlineNanos());
@@ -322,7 +321,7 @@ public final class Replica {
 
     /** The role of this member. */
     public Role role() {
-        return core.role;
+        return core.role();
     }
 
     /** The leader as far as this member knows; itself when it leads. */
@@ -332,7 +331,7 @@ public final class Replica {
 
     /** The ballot at which this member leads; bottom while its role is not {@link Role#LEADER}. */
     public Ballot leadershipBallot() {
-        return core.role == Role.LEADER ? core.leadership.ballot() : Ballot.BOTTOM;
+        return core.role() == Role.LEADER ? core.leadership.ballot() : Ballot.BOTTOM;
     }
 
     /** The epoch this member is in. */
@@ -423,7 +422,7 @@ public final class Replica {
 
     /** Whether the member may vote in its epoch. */
     public boolean votes() {
-        return core.role != Role.FAULTY && core.role != Role.OBSERVER;
+        return core.role() != Role.FAULTY && core.role() != Role.OBSERVER;
     }
 
     /** Whether the cluster's latch is known here. */
@@ -448,7 +447,7 @@ public final class Replica {
 
     /** The ballot at which this member leads, or else that of the last leader whose heartbeat it received. */
     public Ballot leaderBallot() {
-        return core.role == Role.LEADER ? core.leadership.ballot() : core.contact.leaderBallot();
+        return core.role() == Role.LEADER ? core.leadership.ballot() : core.contact.leaderBallot();
     }
 
     /** The highest index that is known to be decided, which may be beyond this log. */

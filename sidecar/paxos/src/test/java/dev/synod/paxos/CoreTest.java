@@ -1,5 +1,6 @@
 package dev.synod.paxos;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.bytes.Bytes;
@@ -17,7 +18,7 @@ final class CoreTest {
     private final Core core = core();
 
     /** One of two voters. Its log has one decided and one undecided entry of its own. */
-    private static Core core() {
+    static Core core() {
         Recovered recovered = new Recovered(
                 new UUID(7, 7),
                 ScriptedGroup.uuid("1"),
@@ -52,7 +53,8 @@ final class CoreTest {
     }
 
     private void leads() {
-        core.role = Role.LEADER;
+        core.roles.becomePreparing();
+        core.roles.becomeLeader();
         core.leadership.begin(BALLOT, BALLOT, 2, false);
     }
 
@@ -98,10 +100,22 @@ final class CoreTest {
     }
 
     @Test
+    void aLeaderThatAFalseSnapshotHasRemovedFromTheVotersObservesAfterANack() {
+        core.election.campaign(null);
+        core.roles.becomeLeader();
+        core.configuration = Configuration.initial(List.of(OTHER), List.of("m2"));
+
+        core.election.onNack(OTHER, new Message.Nack(core.promised, new Ballot(0, 9, 1)));
+
+        assertThat(core.role()).isEqualTo(Role.OBSERVER);
+    }
+
+    @Test
     void aSecondStopSignIsNotProposedWhileOneIsUndecided() {
         core.append(new Entry(
                 3, BALLOT, new Payload.StopSign(core.configuration.nextEpoch(List.of(OTHER)))));
-        core.role = Role.LEADER;
+        core.roles.becomePreparing();
+        core.roles.becomeLeader();
         core.leadership.begin(BALLOT, BALLOT, 2, true); // as if it had not checked the log that it adopted
         assertThatThrownBy(
                 () -> core.leadership.proposePayload(
