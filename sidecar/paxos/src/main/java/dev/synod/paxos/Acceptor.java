@@ -241,7 +241,7 @@ final class Acceptor {
         }
         adoptedStream = sync.stream();
         unstage();
-        core.election.forgetPieces();
+        core.candidacy.forgetPieces();
         acknowledge(from, sync.ballot());
         advanceDecided(sync.ballot(), sync.decided());
     }

@@ -72,6 +72,7 @@ final class Core {
     private long decidedBefore;
 
     final LeaderElection election;
+    final Candidacy candidacy;
     final Acceptor acceptor;
     final Leadership leadership;
     final Handover handover;
@@ -104,6 +105,7 @@ final class Core {
         this.time = new RunningTime(timers);
         this.contact = new LeaderContact(this, new AdaptiveTimeout(timers, nowNanos));
         this.election = new LeaderElection(this);
+        this.candidacy = new Candidacy(this);
         this.acceptor = new Acceptor(this);
         this.leadership = new Leadership(this);
         this.handover = new Handover(this);
@@ -171,6 +173,7 @@ final class Core {
         nowNanos = other.nowNanos;
         out = other.out;
         election = other.election.copy(this);
+        candidacy = other.candidacy.copy(this);
         acceptor = other.acceptor.copy(this);
         leadership = other.leadership.copy(this);
         handover = other.handover.copy(this);
@@ -529,6 +532,7 @@ final class Core {
         h = log.fingerprint(h);
         h = peers.fingerprint(h);
         h = election.fingerprint(h);
+        h = candidacy.fingerprint(h);
         h = acceptor.fingerprint(h);
         h = leadership.fingerprint(h);
         h = handover.fingerprint(h);

@@ -9,18 +9,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a voter becomes leader.
+ * When a voter tries to become leader.
  *
  * <ol>
  *   <li>When the voter has heard no leader for a random time that depends on {@link AdaptiveTimeout}, or the
  *   leader closed its connection, it asks the other voters whether they would promise ({@link Role#PROBING}).
  *   No ballot is used for that, so an isolated member does not disturb the others.
- *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, and sends Prepare
- *   for the whole open log ({@link Role#PREPARING}) while it writes its own promise.
- *   <li>When q1 voters have promised and its own promise is durable, it adopts the one log with the greatest
- *   (accepted ballot, last index), never a merge of several. If that log begins above the last entry of this
- *   member, the member fetches its snapshot first.
- *   <li>It writes the adopted log and LeaderStart in one batch, and leads ({@link Role#LEADER}).
+ *   <li>When q1 voters have granted the probe, it takes a ballot above every round seen, and begins its
+ *   {@link Candidacy}.
+ *   <li>If another voter has promised a higher ballot, or the candidacy makes no progress in time, it steps
+ *   down. It probes again unless it hears a leader.
  * </ol>
  *
  * <p>An election finishes at any speed of the disks. While the promise of a voter waits for its disk, its
@@ -38,11 +36,7 @@ final class LeaderElection {
         RIVAL
     }
 
-    /** First entry of the requested suffix when no entries are wanted. */
-    private static final long BEYOND_EVERY_LOG = MessageValidation.NATURAL_MAX;
-
     private final Core core;
-    private LogPieces pieces = new LogPieces();
     private long deadlineNanos;
     /** Since when the timer has stood still for a promise; {@link Long#MAX_VALUE} if it was set since. */
     private long stoppedNanos = Long.MAX_VALUE;
@@ -58,9 +52,6 @@ final class LeaderElection {
     /** The reasons for which this voter has already let others try first. */
     private final Set<GiveWay> gaveWay = EnumSet.noneOf(GiveWay.class);
     private boolean behind;
-    private Ballot ballot = Ballot.BOTTOM;
-    private @Nullable Ballot transferredBy;
-    private List<Vote> votes = new ArrayList<>();
     private long resendNanos;
 
     LeaderElection(Core core) {
@@ -74,18 +65,12 @@ final class LeaderElection {
         copy.granted = new ArrayList<>(granted);
         copy.gaveWay.addAll(gaveWay);
         copy.behind = behind;
-        copy.ballot = ballot;
-        copy.transferredBy = transferredBy;
         copy.stoppedNanos = stoppedNanos;
         copy.uncountedSequence = uncountedSequence;
         copy.countedPromise = countedPromise;
         copy.grantsFromNanos = grantsFromNanos;
         copy.awaitsDisk = awaitsDisk;
         copy.resendNanos = resendNanos;
-        copy.pieces = pieces.copy();
-        for (Vote vote : votes) {
-            copy.votes.add(vote.copy());
-        }
         return copy;
     }
 
@@ -228,7 +213,8 @@ final class LeaderElection {
                     core.roles.stepDown();
                     probe();
                 } else if (core.nowNanos >= resendNanos) {
-                    resend();
+                    resendNanos = core.nowNanos + core.timers.resendNanos();
+                    core.candidacy.resend();
                 }
             }
             case LEADER, OBSERVER, FAULTY -> {}
@@ -237,21 +223,10 @@ final class LeaderElection {
 
     void clear() {
         granted.clear();
-        clearVotes();
-        transferredBy = null;
+        core.candidacy.clear();
         if (!core.options.timersOff()) {
             postpone();
         }
-    }
-
-    private void clearVotes() {
-        pieces.keep(votes);
-        votes.clear();
-    }
-
-    /** Called when another log was adopted, which makes the pieces useless. */
-    void forgetPieces() {
-        pieces.forget();
     }
 
     /**
@@ -260,8 +235,7 @@ final class LeaderElection {
      */
     void entered(boolean decidedAsLeader) {
         clear();
-        forgetPieces();
-        ballot = Ballot.bottomOf(core.epoch());
+        core.candidacy.entered();
         gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
         boolean handedOver = core.learner.takesOver(core.epoch());
         if ((decidedAsLeader || handedOver) && core.role() == Role.FOLLOWER) {
@@ -371,7 +345,7 @@ final class LeaderElection {
         campaign(null);
     }
 
-    // ---- preparing ----------------------------------------------------------------------------------------
+    // ---- campaigning --------------------------------------------------------------------------------------
 
     /**
      * Takes a new ballot and asks for promises.
@@ -385,110 +359,39 @@ final class LeaderElection {
         }
         core.leadership.clear();
         granted.clear();
-        clearVotes();
+        core.candidacy.clearVotes();
         long rounds = Math.max(core.roundSeen, core.promised.round());
         if (rounds >= ByteWriter.NATURAL_MAX) {
             return; // real rounds stay far below this limit, and a higher one could not be sent
         }
-        ballot = new Ballot(core.epoch(), rounds + 1, number);
+        Ballot ballot = new Ballot(core.epoch(), rounds + 1, number);
         core.roundSeen = ballot.round();
-        transferredBy = handedOverBy;
         core.roles.becomePreparing();
         setTimer(spread(core.patienceNanos()));
         promise(ballot);
         resendNanos = core.nowNanos + core.timers.resendNanos();
-        for (MemberRef voter : core.electorate()) {
-            sendPrepare(voter.uuid(), 0);
-        }
-        tryAdopt();
+        core.candidacy.begin(ballot, handedOverBy);
     }
 
-    private void sendPrepare(UUID to, long suffixFrom) {
-        Message.Prepare prepare = new Message.Prepare(
-                ballot, core.accepted, core.log.last(), core.decided, suffixFrom, transferredBy);
-        if (core.enteringEpoch()) {
-            core.sendDurable(to, prepare); // I12
-        } else {
-            // I3: a restart may use this ballot again, but it has no entries until the own promise is
-            // durable.
-            core.send(to, prepare);
-        }
-    }
-
-    /**
-     * Sends Prepare again to a voter that missed it. The leader does so too, without requesting a suffix,
-     * because its log has grown since.
-     */
-    void prepareAgain(UUID to) {
-        sendPrepare(to, core.log.last() + 1);
-    }
-
-    private void resend() {
-        resendNanos = core.nowNanos + core.timers.resendNanos();
-        for (MemberRef voter : core.electorate()) {
-            if (vote(voter.uuid()) == null) {
-                // The answer to the first Prepare may be on its way, full of entries: do not request them
-                // twice.
-                sendPrepare(voter.uuid(), BEYOND_EVERY_LOG);
-            } else {
-                // Keeps the voters that promised from campaigning while a snapshot is being fetched.
-                core.send(voter.uuid(), new Message.Heartbeat(ballot, 0, 0, 0, 0));
-            }
-        }
-        tryAdopt();
-    }
-
-    void onPromise(UUID from, Message.Promise promise) {
-        if (!core.isElector(from) || !promise.ballot().equals(ballot)) {
-            return;
-        }
-        if (!MessageValidation.promise(core, promise)) {
-            return;
-        }
-        core.peers.promised(from, promise);
-        if (core.role() == Role.LEADER) {
-            core.leadership.onPromise(from, promise);
-            return;
-        }
-        if (core.role() != Role.PREPARING) {
-            return;
-        }
-        Vote vote = vote(from);
-        if (vote == null) {
-            votes.add(pieces.voteOf(from, promise));
-        } else {
-            vote.extend(promise);
-        }
-        tryAdopt();
-    }
-
-    private @Nullable Vote vote(UUID from) {
-        for (int i = 0; i < votes.size(); i++) {
-            if (votes.get(i).from.equals(from)) {
-                return votes.get(i);
-            }
-        }
-        return null;
-    }
-
-    /**
-     * The promise of a voter waits for its disk. The candidate waits only if it needs that promise: otherwise
-     * a hung disk would keep a candidacy alive that fails for another reason.
-     */
-    void onHeartbeatAck(UUID from, Message.HeartbeatAck ack) {
-        if (core.role() == Role.PREPARING && ack.ballot().equals(ballot) && core.isElector(from)
-                && vote(from) == null && 1 + votes.size() < core.prepareQuorum()) {
-            extendCandidacy();
-        }
-    }
-
-    private void extendCandidacy() {
+    /** The candidacy makes progress, or waits for a voter that does. */
+    void extendCandidacy() {
         deadlineNanos = Math.max(deadlineNanos, core.nowNanos + core.patienceNanos());
+    }
+
+    /** The candidacy cannot succeed, so the next tick ends it. */
+    void expireCandidacy() {
+        deadlineNanos = core.nowNanos;
+    }
+
+    /** This voter leads. If it needs a snapshot in a later election, it gives way again. */
+    void won() {
+        gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
     }
 
     /** Another voter has promised a higher ballot. */
     void onNack(UUID from, Message.Nack nack) {
         core.seeBallot(from, nack.promised());
+        Ballot ballot = core.candidacy.ballot();
         if (!core.isElector(from) || !nack.promised().epochIs(core.epoch())
                 || !ballot.isBelow(nack.promised())) {
             return;
@@ -511,134 +414,8 @@ final class LeaderElection {
         }
     }
 
-    // ---- adopting -----------------------------------------------------------------------------------------
-
-    void durable() {
-        if (core.role() == Role.PREPARING) {
-            tryAdopt();
-        }
-    }
-
-    private boolean ownPromiseDurable() {
-        return core.durableSequence >= core.promiseSequence;
-    }
-
-    void tryAdopt() {
-        if (core.role() != Role.PREPARING
-                || !ownPromiseDurable()
-                || core.space.diskShut()
-                || 1 + votes.size() < core.prepareQuorum()) {
-            return;
-        }
-        Vote best = null;
-        Ballot bestAccepted = core.accepted;
-        long bestLast = core.log.last();
-        for (Vote vote : votes) {
-            if (Peers.isBelow(bestAccepted, bestLast, vote.promise.accepted(), vote.promise.last())) {
-                best = vote;
-                bestAccepted = vote.promise.accepted();
-                bestLast = vote.promise.last();
-            }
-        }
-        if (best == null) {
-            adopt(null, core.log.last(), List.of(), core.accepted);
-        } else {
-            adoptFrom(best);
-        }
-    }
-
-    private void adoptFrom(Vote best) {
-        long from = best.promise.accepted().equals(core.accepted) ? core.log.last() : core.decided;
-        Snapshot staged = null;
-        if (from < best.promise.base()) {
-            SnapshotRef snapshot = best.promise.snapshot();
-            if (snapshot == null) {
-                return;
-            }
-            staged = core.transfer.stagedOrBegin(snapshot, best.from);
-            if (staged == null) {
-                return;
-            }
-            if (staged.index() <= core.decided || staged.configuration().epoch() != core.epoch()) {
-                votes.remove(best);
-                return;
-            }
-            from = staged.index();
-        }
-        List<Entry> suffix = piecesFrom(best, from + 1);
-        if (from + suffix.size() < best.promise.last()) {
-            askForPiece(best.from, from + suffix.size() + 1);
-            return;
-        }
-        if (!core.space.holds(suffix)) {
-            deadlineNanos = core.nowNanos; // ends this candidacy: a voter with space must lead
-            return;
-        }
-        boolean followsStop = !suffix.isEmpty() && staged == null && core.acceptor.isStop(from);
-        if (followsStop || !MessageValidation.entries(core, suffix, best.promise.accepted())) {
-            votes.remove(best);
-            forgetPieces();
-            return;
-        }
-        adopt(staged, from, suffix, best.promise.accepted());
-    }
-
-    /** Requests the next piece of a log. Each new piece extends the candidacy. */
-    private void askForPiece(UUID voter, long first) {
-        if (!pieces.isAsked(voter, first)) {
-            extendCandidacy();
-        }
-        if (pieces.ask(voter, first, core)) {
-            sendPrepare(voter, first);
-        }
-    }
-
-    private static List<Entry> piecesFrom(Vote best, long first) {
-        List<Entry> pieces = new ArrayList<>();
-        for (Entry entry : best.suffix) {
-            if (entry.index() == first + pieces.size() && entry.index() <= best.promise.last()) {
-                pieces.add(entry);
-            }
-        }
-        return pieces;
-    }
-
-    /**
-     * Writes one batch: the snapshot if there is one, the adopted log, LeaderStart, and the accepted ballot.
-     */
-    private void adopt(@Nullable Snapshot staged, long from, List<Entry> suffix, Ballot adoptedBallot) {
-        if (staged != null) {
-            core.install(staged);
-        }
-        core.log.truncate(from);
-        long adoptedLast = from + suffix.size();
-        boolean stopped = suffix.isEmpty()
-                ? core.log.endsInStopSign() && core.log.last() > core.seal.index()
-                : suffix.getLast().payload() instanceof Payload.StopSign;
-        boolean leaderStart = !stopped;
-        core.write(new WalRecord.Adopted(ballot, from, leaderStart ? adoptedLast + 1 : adoptedLast));
-        for (Entry entry : suffix) {
-            core.append(entry);
-        }
-        core.accepted = ballot;
-        if (leaderStart) {
-            core.append(new Entry(adoptedLast + 1, ballot, Payload.LeaderStart.INSTANCE));
-        }
-        core.roles.becomeLeader();
-        gaveWay.remove(GiveWay.NEEDS_SNAPSHOT);
-        core.leadership.begin(ballot, adoptedBallot, adoptedLast, leaderStart);
-        for (Vote vote : votes) {
-            core.leadership.onPromise(vote.from, vote.promise);
-        }
-        votes.clear();
-        forgetPieces();
-        core.leadership.tick(); // heartbeats after the Syncs, so that no follower treats its Sync as lost
-    }
-
     long fingerprint(long hash) {
-        long ownPromise = core.role() == Role.PREPARING ? core.unfinished(core.promiseSequence) : 0;
-        long h = Fingerprint.add(Fingerprint.add(hash, ballot), ownPromise);
-        h = Fingerprint.add(Fingerprint.add(h, transferredBy), probeId);
+        long h = Fingerprint.add(hash, probeId);
         if (core.durableSequence < uncountedSequence) {
             h = Fingerprint.add(Fingerprint.add(h, countedPromise), core.unfinished(uncountedSequence));
         }
@@ -647,10 +424,6 @@ final class LeaderElection {
         for (UUID voter : granted) {
             h = Fingerprint.add(h, voter);
         }
-        h = Fingerprint.add(h, granted.size());
-        for (Vote vote : votes) {
-            h = vote.fingerprint(h);
-        }
-        return Fingerprint.add(pieces.fingerprint(h), votes.size());
+        return Fingerprint.add(h, granted.size());
     }
 }

@@ -204,7 +204,7 @@ final class Leadership {
         Progress peer = followers.of(from);
         if (core.role() == Role.LEADER && peer != null && core.isElector(from)
                 && request.ballot().equals(ballot)) {
-            core.election.prepareAgain(from);
+            core.candidacy.prepareAgain(from);
         }
     }
 

@@ -120,7 +120,7 @@ public final class Replica {
         core.election.diskMoved(sequence);
         core.durable(sequence);
         core.leadership.onDurable(sequence);
-        core.election.durable();
+        core.candidacy.durable();
         if (!core.enteringEpoch()) {
             Envelope held = core.learner.takeHeld();
             if (held != null && held.epoch() == core.epoch()) {
@@ -135,7 +135,7 @@ public final class Replica {
             core.handover.leaveFullDisk(core.leadership.ballot());
         }
         core.acceptor.adoptStaged(); // even a full disk may have more space than when these entries arrived
-        core.election.tryAdopt();
+        core.candidacy.tryAdopt();
     }
 
     private void addObserver(Event.AddObserver add) {
@@ -184,7 +184,7 @@ public final class Replica {
         core.transfer.onStaged(snapshot);
         core.learner.onStaged(snapshot);
         core.acceptor.adoptStaged();
-        core.election.tryAdopt();
+        core.candidacy.tryAdopt();
     }
 
     // ---- messages -----------------------------------------------------------------------------------------
@@ -251,7 +251,7 @@ public final class Replica {
             case Message.Probe probe -> core.election.onProbe(from, probe);
             case Message.ProbeReply reply -> core.election.onProbeReply(from, reply);
             case Message.Prepare prepare -> core.acceptor.onPrepare(from, prepare);
-            case Message.Promise promise -> core.election.onPromise(from, promise);
+            case Message.Promise promise -> core.candidacy.onPromise(from, promise);
             case Message.Nack nack -> core.election.onNack(from, nack);
             case Message.Sync sync -> core.acceptor.onSync(from, sync);
             case Message.Accept accept -> core.acceptor.onAccept(from, accept);
@@ -261,7 +261,7 @@ public final class Replica {
                 core.contact.heartbeat(envelope, heartbeat);
             }
             case Message.HeartbeatAck ack -> {
-                core.election.onHeartbeatAck(from, ack);
+                core.candidacy.onHeartbeatAck(from, ack);
                 core.leadership.onHeartbeatAck(envelope, ack);
             }
             case Message.PrepareRequest request -> core.leadership.onPrepareRequest(from, request);

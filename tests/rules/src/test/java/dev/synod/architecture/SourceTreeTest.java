@@ -17,8 +17,7 @@ final class SourceTreeTest {
 
     private static final int LINES_MAX = 600;
     /** Each of these files is one algorithm, which would be harder to check in several pieces. */
-    private static final List<String> MAY_BE_LONGER =
-            List.of("paxos/LeaderElection.java", "member/tree/TreeClients.java");
+    private static final List<String> MAY_BE_LONGER = List.of("member/tree/TreeClients.java");
     private static final int COLUMNS_MAX = 110;
 
     private static final List<String> FOLDERS =
