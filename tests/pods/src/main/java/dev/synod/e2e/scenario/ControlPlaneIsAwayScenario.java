@@ -28,9 +28,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Scenario.LONG)
 final class ControlPlaneIsAwayScenario extends Scenario {
-    private static final Duration NAMELESS = Duration.ofSeconds(FULL ? 120 : 10);
-    private static final Duration AWAY = Duration.ofSeconds(FULL ? 300 : 30);
+    private static final Duration NAMELESS = Duration.ofSeconds(120);
+    private static final Duration AWAY = Duration.ofSeconds(300);
     private static final int PARTS = 3;
     /** The minimum number of acknowledged operations in each part: even a slow machine reaches it easily. */
     private static final long OPERATIONS_MIN = AWAY.toSeconds() / PARTS;
@@ -81,7 +82,6 @@ final class ControlPlaneIsAwayScenario extends Scenario {
 
     @Test
     @Order(2)
-    @Tag(LONG)
     void theLeaderFailsWithoutAnApiServerAndApplicationsContinue() throws InterruptedException {
         if (cluster.resource().get() == null) { // this scenario runs first
             cluster.create(3, "");

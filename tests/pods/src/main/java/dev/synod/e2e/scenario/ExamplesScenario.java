@@ -93,6 +93,7 @@ final class ExamplesScenario extends Scenario {
     }
 
     @Test
+    @Tag(LONG)
     void agentsUseTheMinimalCluster() {
         // With a Synod namespace, which the agents and the container synod must both use.
         stage().client().resource("""
@@ -104,12 +105,10 @@ final class ExamplesScenario extends Scenario {
         examples().apply(MINIMAL);
         examples().awaitReady("minimal");
 
-        if (FULL) {
-            examples().apply("agent-job.yaml");
-            examples().awaitComplete("migrate");
-            examples().apply("agent-deployment.yaml");
-            examples().awaitAvailable("worker");
-        }
+        examples().apply("agent-job.yaml");
+        examples().awaitComplete("migrate");
+        examples().apply("agent-deployment.yaml");
+        examples().awaitAvailable("worker");
         examples().apply("agent-cronjob.yaml");
         examples().runNow("nightly", "nightly-now");
         examples().awaitComplete("nightly-now");

@@ -122,6 +122,7 @@ final class LifeOfAClusterScenario extends Scenario {
 
     @Test
     @Order(6)
+    @Tag(LONG)
     void anApplicationIsKilledAndItsLocksAreGrantedAgain() {
         assumeThat(cluster.killProcess("life-0", ClusterUnderTest.APP))
                 .as("the pods run on this machine").isTrue();

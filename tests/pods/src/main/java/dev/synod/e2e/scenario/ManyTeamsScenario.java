@@ -175,6 +175,7 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(3)
+    @Tag(LONG)
     void thePluginShowsTheClusterAndWritesAReportWithoutSecrets() throws IOException {
         cluster.awaitMembers(3);
         PluginSteps plugin = new PluginSteps(terminal(), cluster);

@@ -8,17 +8,14 @@ import dev.synod.e2e.judge.History.Grant;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.InstalledScenario;
-import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Workloads;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Upgrades a whole installation of the previous release under load: chart, members, and then agents. */
-@Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 final class OperatorUpgradeScenario extends InstalledScenario {
     private static final String AGENT_IMAGES =

@@ -5,16 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.e2e.kubernetes.InstalledScenario;
 import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.ReadmeManifests;
-import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Applies the manifests of the README. */
-@Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 final class ReadmeScenario extends InstalledScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(4);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Upgrades clusters from earlier releases under load. */
 @Order(3)
+@Tag(Scenario.LONG)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     /** The level of release 0.7.0. */
@@ -54,37 +55,31 @@ final class UpgradeScenario extends Scenario {
     }
 
     @Test
-    @Tag(LONG)
     void aClusterIsUpgradedFromTheSixthReleaseAndReturnsToIt() {
         upgradeAndReturn("sixth", SIXTH_LEVEL);
     }
 
     @Test
-    @Tag(LONG)
     void aClusterIsUpgradedFromTheFifthReleaseAndReturnsToIt() {
         upgradeAndReturn("fifth", FIFTH_LEVEL);
     }
 
     @Test
-    @Tag(LONG)
     void aClusterIsUpgradedFromTheFourthReleaseAndReturnsToIt() {
         upgradeAndReturn("fourth", FOURTH_LEVEL);
     }
 
     @Test
-    @Tag(LONG)
     void aClusterIsUpgradedFromTheThirdReleaseAndReturnsToIt() {
         upgradeAndReturn("third", THIRD_LEVEL);
     }
 
     @Test
-    @Tag(LONG)
     void aClusterIsUpgradedFromTheSecondReleaseAndReturnsToIt() {
         upgradeAndReturn("second", SECOND_LEVEL);
     }
 
     @Test
-    @Tag(LONG)
     void aClusterOfTheFirstReleaseGetsTheNewFormatsAndThenRejectsThatRelease() {
         String first = upgradeAndReturn("first", Level.FIRST);
         figure("second upgrade to this release", roll(Stage.sidecarImage()));
