@@ -33,3 +33,12 @@ go_tool() {
     [[ -x $program ]] || GOBIN=${program%/*} GOFLAGS="${GOFLAGS:-} -trimpath" CGO_ENABLED=0 go install "$1" || return
     echo "$program"
 }
+
+# lint_go FOLDER...: runs go vet and staticcheck on these modules.
+lint_go() {
+    local staticcheck folder
+    staticcheck=$(go_tool honnef.co/go/tools/cmd/staticcheck@v0.8.2) || return
+    for folder in "$@"; do
+        (cd "$folder" && go mod download && go vet ./... && "$staticcheck" ./...) || return
+    done
+}
