@@ -197,6 +197,8 @@ stage_runtime() {
     stage_package "$layers" ca-certificates
 }
 
+source_commit() { git -C "$tree" rev-parse HEAD 2>/dev/null || echo "${SYNOD_COMMIT:-unknown}"; }
+
 # Packs the folder $target/layers as the image of program $1 into the tar $2, with the ports $3. Other
 # arguments go to Jib.
 pack_image() {
@@ -209,17 +211,32 @@ pack_image() {
         -Djib.useOnlyProjectCache=true -Djib.baseImageCache="$target/jib" -Djib.applicationCache="$target/jib" \
         "-Djib.container.ports=$ports" "-Dsynod.program=$program" "-Dsynod.title=Synod $program" \
         "-Dsynod.layers=$target/layers" "-Dsynod.tar=$tar" "-Dsynod.architecture=$(<"$target/layers/architecture")" \
-        "-Dsynod.commit=$(git -C "$tree" rev-parse HEAD 2>/dev/null || echo "${SYNOD_COMMIT:-unknown}")" "$@"
+        "-Dsynod.commit=$(source_commit)" "$@"
 }
 
-# build_archive PROGRAM PORTS JIB-ARGUMENT...: writes the image to $target/images.
+# Prints a checksum of all that an image depends on. The arguments are those of build_archive.
+packed_from() {
+    {
+        echo "$*"
+        source_commit
+        cat "$tree/pom.xml" "$parts"/{parts.sh,oci/pom.xml}
+        tar --sort=name --mtime=@0 -C "$target/layers" -cf - .
+    } | sha256sum
+}
+
+# build_archive PROGRAM PORTS JIB-ARGUMENT...: writes the image to $target/images, unless it is already there.
 build_archive() {
-    local version tar
+    local version tar made
     version=$(basename "$target"/layers/synod/opt/synod/lib/synod-spec-*.jar .jar)
     version=${version#synod-spec-}
     tar=$target/images/$1-$version.tar
     mkdir -p "$target/images"
-    step "packing the image" image pack_image "$1" "$tar" "${@:2}"
+    made=$(packed_from "$@")
+    if [[ ! -f $tar || ! -f $tar.made || $(<"$tar.made") != "$made" ]]; then
+        rm -f "$tar.made"
+        step "packing the image" image pack_image "$1" "$tar" "${@:2}"
+        echo "$made" >"$tar.made"
+    fi
     echo "synod/$1:$version, $(mebibytes "$(stat -c %s "$tar")") compressed, digest $(<"$tar.digest")"
     echo "$tar"
 }
