@@ -14,7 +14,7 @@ public final class GrpcFrontEnd implements FrontEnd {
     @Override
     public void atMember(FrontEndContext sidecar, MemberHost member) {
         sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
-        var jobs = new JobSurvey(member, sidecar.loops().next());
+        var jobs = new Survey(member, sidecar.loops().next(), new JobSurvey(member)::begin);
         jobs.repeat();
         sidecar.metrics().ofLoop(jobs::sample, JobSurvey::metric);
         offer(sidecar);

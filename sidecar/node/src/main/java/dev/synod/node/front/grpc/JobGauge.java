@@ -2,32 +2,26 @@ package dev.synod.node.front.grpc;
 
 import dev.synod.job.Run;
 import dev.synod.job.Run.Outcome;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
-import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
+import dev.synod.node.front.grpc.Survey.Gauge;
+import dev.synod.node.front.grpc.Survey.Sample;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The metrics of jobs. */
-enum JobGauge {
-    COUNT("synod_jobs", "jobs, by client and state; 0 unless this member leads"),
-    STATE("synod_job_state", "1 for the current state of a job"),
-    STOPPING("synod_job_stopping", "1 while a run of a job continues although it was asked to stop"),
-    DURATION("synod_job_last_duration_seconds", "duration of the last run of a job that succeeded or failed"),
-    SUCCESS("synod_job_last_success_timestamp_seconds",
+final class JobGauge {
+    static final Gauge COUNT =
+            new Gauge("synod_jobs", "jobs, by client and state; 0 unless this member leads");
+
+    private static final Gauge STATE = new Gauge("synod_job_state", "1 for the current state of a job");
+    private static final Gauge STOPPING = new Gauge("synod_job_stopping",
+            "1 while a run of a job continues although it was asked to stop");
+    private static final Gauge DURATION = new Gauge("synod_job_last_duration_seconds",
+            "duration of the last run of a job that succeeded or failed");
+    private static final Gauge SUCCESS = new Gauge("synod_job_last_success_timestamp_seconds",
             "when the last successful run of a job ended; 0 if none of its ten recorded runs succeeded");
 
-    private final String metric;
-    private final String help;
-
-    record Sample(JobGauge gauge, Labels labels, double value) {}
-
-    JobGauge(String metric, String help) {
-        this.metric = metric;
-        this.help = help;
-    }
+    private JobGauge() {}
 
     static boolean isStopping(List<Run> runs) {
         return runs.stream().anyMatch(run -> run.outcome() == Outcome.RUNNING && run.details().isStopped());
@@ -57,14 +51,5 @@ enum JobGauge {
                         : 0)
                 .max().ifPresent(millis -> samples.add(new Sample(SUCCESS, job, millis / 1e3)));
         return samples;
-    }
-
-    static MetricSnapshots metrics(List<Sample> samples) {
-        return new MetricSnapshots(Stream.of(values()).map(gauge -> {
-            GaugeSnapshot.Builder series = GaugeSnapshot.builder().name(gauge.metric).help(gauge.help);
-            samples.stream().filter(sample -> sample.gauge == gauge).forEach(sample -> series.dataPoint(
-                    GaugeDataPointSnapshot.builder().labels(sample.labels).value(sample.value).build()));
-            return series.build();
-        }).toArray(GaugeSnapshot[]::new));
     }
 }
