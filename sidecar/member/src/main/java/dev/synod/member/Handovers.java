@@ -4,6 +4,7 @@ import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.Domain;
+import dev.synod.state.GroupNames;
 import dev.synod.state.Label;
 import dev.synod.state.Session;
 import dev.synod.state.StateEvent;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the last times that a lock or a leadership changed hands, for people. No decision depends on it.
  * One busy lock would soon push out everything else, so the routine handovers of locks have their own limit.
+ * The locks of groups are left out, because one replica may lose a thousand at once.
  */
 public final class Handovers implements Part {
     /** How many routine handovers are kept, and how many others. */
@@ -83,11 +85,11 @@ public final class Handovers implements Part {
         for (StateEvent event : applied.events()) {
             switch (event) {
                 case StateEvent.SessionAttached it -> attached(host.state().session(it.session()));
-                case StateEvent.LockLeft it ->
+                case StateEvent.LockLeft it when !GroupNames.isOfGroup(it.name()) ->
                         left(Domain.LOCK, it.name(), it.claimant(), it.cause(), it.token());
                 case StateEvent.ElectionLeft it ->
                         left(Domain.ELECTION, it.name(), it.claimant(), it.cause(), it.token());
-                case StateEvent.LockGranted it ->
+                case StateEvent.LockGranted it when !GroupNames.isOfGroup(it.name()) ->
                         granted(Domain.LOCK, it.name(), it.holder().claimant(), it.holder().token());
                 case StateEvent.LeaderElected it ->
                         granted(Domain.ELECTION, it.name(), it.leader().claimant(), it.leader().token());

@@ -3,6 +3,7 @@ package dev.synod.member;
 import dev.synod.state.Applied;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
+import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Leader;
 import dev.synod.state.LockView;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every member follows all events, because any voter may lead. Only the leader counts and reports them, so
  * the sum over all members counts each event once, also if a member replays its log.
+ *
+ * <p>The locks of groups are left out, because it is normal that a shard is held forever.
  *
  * <p>It keeps one entry for each session and each grant, which the size of the state limits.
  */
@@ -88,6 +91,9 @@ public final class Usage implements Part {
         for (StateEvent event : applied.events()) {
             switch (event) {
                 case StateEvent.SessionAttached it -> opened(host.state().session(it.session()));
+                case StateEvent.LockQueued it when GroupNames.isOfGroup(it.name()) -> {}
+                case StateEvent.LockGranted it when GroupNames.isOfGroup(it.name()) -> {}
+                case StateEvent.LockLeft it when GroupNames.isOfGroup(it.name()) -> {}
                 case StateEvent.LockQueued it -> queued(new Waiter(it.waiter().claimant(), it.name()));
                 case StateEvent.LockGranted it -> granted(it, applied.reply());
                 case StateEvent.LockLeft it when it.token() == 0 ->
@@ -184,6 +190,9 @@ public final class Usage implements Part {
         Long now = host.nowNanos();
         state.sessions().forEach(this::opened);
         for (String name : state.locks(KeyRange.ALL, Integer.MAX_VALUE)) {
+            if (GroupNames.isOfGroup(name)) {
+                continue;
+            }
             LockView lock = state.lock(name);
             lock.holders().forEach(
                     it -> of(it.claimant().session()).locks.put(it.token(),

@@ -66,6 +66,28 @@ final class UsageTest {
     }
 
     @Test
+    void theLocksOfGroupsAreNeitherCountedNorAmongTheHandovers() {
+        String shard = "n/_synod-group/orders/shard-4-0";
+        long owner = open("orders-0", HOUR);
+        acquire(owner, shard);
+        acquire(open("orders-1", HOUR), shard);
+        acquire(open("orders-2", HOUR), shard);
+        cluster.pass(2_000);
+        leader.reply(new Command.ReleaseLock(Request.unremembered(owner), shard, "o", 0));
+        cluster.pass(2_000);
+        Report applied = report(leader, "orders");
+        leader.member.part(Usage.class).restored(leader.member.state());
+
+        assertThat(leader.member.state().lock(shard).queue()).hasSize(1);
+        assertThat(List.of(applied, report(leader, "orders"))).allSatisfy(report -> {
+            assertThat(List.of(report.locks(), report.waiters())).containsOnly(0);
+            assertThat(report.oldestGrantNanos()).isZero();
+            assertThat(report.waits()).containsOnly(0L);
+        });
+        assertThat(leader.member.part(Handovers.class).recent()).isEmpty();
+    }
+
+    @Test
     void anExpiredSessionIsCountedOnceAndLeavesNothing() {
         long holder = open("orders-0", HOUR);
         long dying = open("billing-0", 1_000);
