@@ -7,6 +7,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * A command and all processes that it started, at any depth. On Linux, a process whose parent has ended is
@@ -31,6 +31,13 @@ public final class ProcessFamily {
     private static final Path PROCESSES = Path.of("/proc");
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(5);
 
+    private static final SharedSearch<Map<String, List<ProcessHandle>>> BY_MARK =
+            new SharedSearch<>(ProcessFamily::byMark);
+    private static final SharedSearch<Map<ProcessHandle, List<ProcessHandle>>> BY_PARENT =
+            new SharedSearch<>(ProcessFamily::byParent);
+    private static final SharedSearch<Boolean> IS_INTERRUPTED =
+            new SharedSearch<>(ProcessFamily::isInterrupted);
+
     private final Process command;
     private final String mark;
 
@@ -44,7 +51,7 @@ public final class ProcessFamily {
 
     private ProcessFamily(Process command, String mark) {
         this.command = command;
-        this.mark = '\0' + MARK + '=' + mark + '\0';
+        this.mark = mark;
         known.add(command.toHandle());
     }
 
@@ -73,7 +80,7 @@ public final class ProcessFamily {
      * {@link #end} signals them, too.
      */
     public synchronized void endWithThisProcess() {
-        if (isInterrupted()) {
+        if (IS_INTERRUPTED.result()) {
             endAfterInterrupt();
         } else {
             terminate();
@@ -175,7 +182,7 @@ public final class ProcessFamily {
         if (!known.isEmpty()) {
             return List.copyOf(known);
         }
-        orphans = orphans.stream().filter(this::isMarked).toList();
+        orphans = orphans.stream().filter(each -> markOf(each).equals(mark)).toList();
         // A process that starts another one and ends may be missed while the list is read, but not twice in a
         // row.
         for (int i = 0; i < 2 && orphans.isEmpty(); i++) {
@@ -185,20 +192,39 @@ public final class ProcessFamily {
     }
 
     /** The processes and all their descendants. */
-    private static List<ProcessHandle> below(Set<ProcessHandle> processes) {
-        return processes.stream()
-                .flatMap(each -> Stream.concat(Stream.of(each), each.descendants())).distinct().toList();
+    private static Set<ProcessHandle> below(Set<ProcessHandle> processes) {
+        Map<ProcessHandle, List<ProcessHandle>> children = BY_PARENT.result();
+        Set<ProcessHandle> found = new LinkedHashSet<>();
+        for (var next = new ArrayDeque<>(processes); !next.isEmpty();) {
+            ProcessHandle process = next.remove();
+            if (found.add(process)) {
+                next.addAll(children.getOrDefault(process, List.of()));
+            }
+        }
+        return found;
+    }
+
+    private static Map<ProcessHandle, List<ProcessHandle>> byParent() {
+        Map<ProcessHandle, List<ProcessHandle>> found = new HashMap<>();
+        ProcessHandle.allProcesses().forEach(child -> child.parent()
+                .ifPresent(parent -> found.computeIfAbsent(parent, _ -> new ArrayList<>()).add(child)));
+        return found;
     }
 
     private List<ProcessHandle> marked() {
-        List<ProcessHandle> found = new ArrayList<>();
+        return BY_MARK.result().getOrDefault(mark, List.of());
+    }
+
+    private static Map<String, List<ProcessHandle>> byMark() {
+        Map<String, List<ProcessHandle>> found = new HashMap<>();
         if (!Files.isDirectory(PROCESSES)) {
             return found;
         }
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
             for (Path each : processes) {
-                ProcessHandle.of(Long.parseLong(each.getFileName().toString())).filter(this::isMarked)
-                        .ifPresent(found::add);
+                ProcessHandle.of(Long.parseLong(each.getFileName().toString())).ifPresent(
+                        process -> found.computeIfAbsent(markOf(process), _ -> new ArrayList<>())
+                                .add(process));
             }
         } catch (IOException e) {
             return found; // descendants of running processes are found without it
@@ -206,9 +232,12 @@ public final class ProcessFamily {
         return found;
     }
 
-    /** A process that has ended has no environment. */
-    private boolean isMarked(ProcessHandle process) {
-        return process.isAlive() && ('\0' + file(process, "environ")).contains(mark);
+    /** Empty for a process without the variable. A process that has ended has no environment. */
+    private static String markOf(ProcessHandle process) {
+        String variables = '\0' + (process.isAlive() ? file(process, "environ") : "") + '\0';
+        String before = '\0' + MARK + '=';
+        int at = variables.indexOf(before);
+        return at < 0 ? "" : variables.substring(at + before.length(), variables.indexOf('\0', at + 1));
     }
 
     /** Whether a process runs. A zombie, whose parent has not yet asked for its exit status, does not. */
