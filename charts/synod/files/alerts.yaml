@@ -324,3 +324,31 @@ groups:
         annotations:
           summary: "{{ if $labels.job_name }}The job {{ $labels.job_namespace }}/{{ $labels.job_name }}{{ else }}A job{{ end }} of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} may not run on time: it is {{ $labels.state }}."
           runbook_url: docs/operate/alerts.md#synodjoboverdue
+      - alert: SynodShardUnowned
+        expr: |-
+          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+            synod_group_shards{state=~"unclaimed|resharding|starting"}) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, although a replica could."
+          runbook_url: docs/operate/alerts.md#synodshardunowned
+      # One failure is shown for a minute. The range covers the time in which a shard tries another replica.
+      - alert: SynodShardFailing
+        expr: |-
+          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+            max_over_time(synod_group_shards{state="failing"}[90s])) > 0
+        for: 4m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards whose work keeps failing."
+          runbook_url: docs/operate/alerts.md#synodshardfailing
+      - alert: SynodShardStuck
+        expr: |-
+          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+            synod_group_shards{state="stuck"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards whose work ignores the signal for a move."
+          runbook_url: docs/operate/alerts.md#synodshardstuck

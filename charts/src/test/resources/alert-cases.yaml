@@ -266,3 +266,27 @@ SynodJobOverdue:
     - ['synod_jobs{MEMBER, client="other", state="uncounted"} 20']
   silent:
     - ['synod_jobs{MEMBER, client="billing", state="ok"} 7', 'synod_jobs{MEMBER, client="other", state="uncounted"} 0']
+SynodShardUnowned:
+  fires:
+    - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 1']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="resharding"} 64']
+    # A pod that crashes in a loop, in a group beyond those with a name.
+    - ['synod_group_shards{MEMBER, state="starting"} 8 8 stale _ 8x40', 'synod_group_shards{MEMBER, state="unclaimed"} _ _ 8 8 stale']
+  silent:
+    - ['synod_group_shards{MEMBER, group_name="ids", state="no_capacity"} 1021', 'synod_group_shards{MEMBER, group_name="ids", state="running"} 3']
+    # All replicas are gone.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 8 8 stale', 'synod_groups{MEMBER} 1 1 0x40']
+    - ['synod_group_shards{MEMBER, group_name="a", state="starting"} 8 8 stale', 'synod_group_shards{MEMBER, group_name="b", state="starting"} _ _ 8 8 stale']
+SynodShardFailing:
+  fires:
+    - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1']
+    # The shard runs for a moment at each new replica.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1 1 stale 1 stale 1x40']
+  silent:
+    # One failure.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1 1 stale']
+SynodShardStuck:
+  fires:
+    - ['synod_group_shards{MEMBER, group_name="orders", state="stuck"} 1']
+  silent:
+    - ['synod_group_shards{MEMBER, group_name="orders", state="stuck"} 1 1 1 stale', 'synod_group_shards{MEMBER, group_name="orders", state="moving"} 2']

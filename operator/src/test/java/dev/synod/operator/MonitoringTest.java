@@ -45,6 +45,8 @@ final class MonitoringTest {
 
     private static final Path FILES = Repository.path("charts/synod/files");
     private static final Duration HOUR = Duration.ofHours(1);
+    /** The record of a replica: its format, its state, one shard, and six empty fields. */
+    private static final String SETTLED_REPLICA = "\1\2\1\0\0\0\0\0\0";
     /** The address of the operator, the agent and Prometheus, which no member gets. */
     private static final String HOST = OwnAddress.of(249);
 
@@ -141,7 +143,10 @@ final class MonitoringTest {
         return targets;
     }
 
-    /** One client holds a lock, one waits, one dies, one sends an invalid name, and one has run a job. */
+    /**
+     * One client holds a lock, one waits, one dies, one sends an invalid name, one has run a job, and one
+     * holds the only shard of a group.
+     */
     private static void useTheCluster(PodsInJvm pods, Prometheus prometheus) {
         pods.acquire(pods.open("billing-7d9f8b6c5d-x2k4p", HOUR), "invoices");
         pods.acquire(pods.open("shipping-0", HOUR), "invoices");
@@ -149,6 +154,9 @@ final class MonitoringTest {
                 synod-job 1
                 @daily\tUTC\t3600\t1\treports\t1\t100000000000
                 SUCCEEDED\t1\t0\t1\t1\t1000\t2500\treports""");
+        long replica = pods.open("consumer-0", HOUR);
+        pods.acquire(replica, "_synod-group/orders/shard-1-0");
+        pods.put("default/_synod-group/orders/replica-%s-owner".formatted(replica), SETTLED_REPLICA, replica);
         pods.open("crashed", Duration.ofSeconds(1));
         ManagedChannel channel = NettyChannelBuilder.forAddress(HOST, 7400).usePlaintext().build();
         try {

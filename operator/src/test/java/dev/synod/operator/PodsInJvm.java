@@ -406,8 +406,13 @@ final class PodsInJvm implements AutoCloseable {
 
     /** Writes a value through one of the members, and repeats that if the leader changes. */
     void put(String key, String value) {
+        put(key, value, 0);
+    }
+
+    /** The same for a key that ends with a session. */
+    void put(String key, String value, long session) {
         Bytes bytes = Bytes.of(value.getBytes(StandardCharsets.UTF_8));
-        Command put = Command.Commit.of(Request.NONE, new Operation.Put(key, bytes));
+        Command put = Command.Commit.of(Request.NONE, new Operation.Put(key, bytes, session));
         await().atMost(PATIENCE.multipliedBy(3)).pollInSameThread().untilAsserted(
                 () -> assertThat(member().submit(put, PATIENCE).join()).isInstanceOf(Answer.Replied.class));
     }

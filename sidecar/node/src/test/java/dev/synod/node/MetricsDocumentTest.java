@@ -58,6 +58,7 @@ final class MetricsDocumentTest {
             int leader = cluster.awaitLeader();
             JobMetricsTest.storeStoppingJob(cluster, leader);
             Node member = cluster.nodes.get(leader);
+            GroupMetricsTest.store(member, 1, "shop/orders", 1, 0);
             member.metrics().ofLog(() -> 0);
             try (AgentNode agent = AgentNode.start(
                     Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
@@ -68,7 +69,8 @@ final class MetricsDocumentTest {
                             .with(Setting.LISTEN_LINK, "127.0.0.1:0")
                             .with(Setting.LEADER_PORT, Integer.toString(member.ports().ofProbes())),
                     (code, text, cause) -> {})) {
-                return JobMetricsTest.metricsWith(member, "synod_job_stopping") + scrape(http, agent);
+                return JobMetricsTest.metricsWith(member, "synod_job_stopping")
+                        + JobMetricsTest.metricsWith(member, "synod_group_shards") + scrape(http, agent);
             }
         }
     }

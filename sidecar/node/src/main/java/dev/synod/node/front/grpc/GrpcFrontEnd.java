@@ -17,6 +17,9 @@ public final class GrpcFrontEnd implements FrontEnd {
         var jobs = new Survey(member, sidecar.loops().next(), new JobSurvey(member)::begin);
         jobs.repeat();
         sidecar.metrics().ofLoop(jobs::sample, JobSurvey::metric);
+        var groups = new Survey(member, sidecar.loops().next(), _ -> new GroupSurvey());
+        groups.repeat();
+        sidecar.metrics().ofLoop(groups::sample, Survey::metrics);
         offer(sidecar);
     }
 

@@ -1,0 +1,110 @@
+package dev.synod.node.front.grpc;
+
+import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ShardSet;
+import dev.synod.coordination.v1.ShardState;
+import dev.synod.node.front.grpc.Survey.Gauge;
+import dev.synod.node.front.grpc.Survey.Sample;
+import dev.synod.state.StateMachine;
+import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** A pass of a {@link Survey} over all groups. Those that get no name are added up in series without one. */
+final class GroupSurvey implements Survey.Pass {
+    private static final Gauge COUNT = new Gauge("synod_groups", "groups with replicas; only at the leader");
+    private static final Gauge REPLICAS = new Gauge("synod_group_replicas", "replicas of a group");
+    private static final Gauge SHARDS = new Gauge("synod_group_shards", "shards of a group, by state");
+
+    private static final int SLICE_GROUPS = 16;
+    /** A slice ends when it has read this many replicas and shards. */
+    private static final int SLICE_ITEMS = 256;
+    private static final Set<ShardState> WELL = Set.of(ShardState.SHARD_STATE_RUNNING,
+            ShardState.SHARD_STATE_NO_CAPACITY, ShardState.SHARD_STATE_MOVING);
+    /** Prometheus treats an empty label as a missing one. */
+    private static final Labels UNNAMED = labels("", "");
+
+    private final NamedSeries named = new NamedSeries();
+    private final Map<Series, Double> unnamed = new HashMap<>();
+    private String last = "";
+    private int count;
+
+    private record Series(Gauge gauge, Labels labels) {}
+
+    /** The replicas and shards that were read for a group. */
+    static int items(Group group) {
+        int held = group.getReplicasList().stream().mapToInt(GroupReplica::getShardsCount).sum();
+        return group.getReplicasCount() + Math.max(group.getShards(), held);
+    }
+
+    @Override
+    public boolean readSlice(StateMachine state) {
+        var groups = new StoredGroups(state);
+        List<String> names = groups.names("", last, SLICE_GROUPS);
+        int items = 0;
+        for (String name : names) {
+            if (items >= SLICE_ITEMS) {
+                return true;
+            }
+            Group group = groups.view(name, name);
+            count(group);
+            items += items(group);
+            last = name;
+        }
+        return names.size() == SLICE_GROUPS;
+    }
+
+    private void count(Group group) {
+        if (group.getReplicasCount() == 0) {
+            return;
+        }
+        count++;
+        ShardState worst = group.getExceptionsCount() == 0
+                ? ShardState.SHARD_STATE_RUNNING
+                : group.getExceptions(0).getState();
+        for (Sample left : named.offer(group.getName(), WELL.contains(worst), 0, series(group))) {
+            String state = left.labels().get("state");
+            unnamed.merge(new Series(left.gauge(), state == null ? UNNAMED : UNNAMED.add("state", state)),
+                    left.value(), Double::sum);
+        }
+    }
+
+    private static List<Sample> series(Group group) {
+        Namespace namespace = Namespace.of(group.getName());
+        Labels labels = labels(namespace.name(), namespace.shown(group.getName()));
+        List<Sample> samples = new ArrayList<>();
+        samples.add(new Sample(REPLICAS, labels, group.getReplicasCount()));
+        int running = group.getShards();
+        for (ShardSet set : group.getExceptionsList()) {
+            samples.add(shards(labels, set.getState(), set.getShardsCount()));
+            running -= set.getShardsCount();
+        }
+        if (group.getShards() > 0) {
+            samples.add(shards(labels, ShardState.SHARD_STATE_RUNNING, running));
+        }
+        return samples;
+    }
+
+    private static Sample shards(Labels group, ShardState state, int count) {
+        String word = state.name().substring("SHARD_STATE_".length()).toLowerCase(Locale.ROOT);
+        return new Sample(SHARDS, group.add("state", word), count);
+    }
+
+    /** Prometheus sets the label "namespace" itself. */
+    private static Labels labels(String namespace, String name) {
+        return Labels.of("group_namespace", namespace, "group_name", name);
+    }
+
+    @Override
+    public List<Sample> samples() {
+        List<Sample> samples = new ArrayList<>(named.samples().toList());
+        unnamed.forEach((series, sum) -> samples.add(new Sample(series.gauge, series.labels, sum)));
+        samples.add(new Sample(COUNT, Labels.EMPTY, count));
+        return samples;
+    }
+}
