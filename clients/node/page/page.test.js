@@ -34,6 +34,7 @@ test("an empty cluster shows its leader", async () => {
   await shows("#members li", "Leader");
   await shows("#locks .note", "No lock is held.");
   await shows("#jobs .note", "There is no job.");
+  await shows("#groups .note", "There is no group.");
 });
 
 test("a lock shows its holder, token and queue, and then its handover", async () => {
@@ -59,6 +60,24 @@ test("a job shows its next time and its runs, and comes first if it has failed",
   await shows("#handovers li:first-child", "orders/42");
 });
 
+test("a group shows owners, a move that is stuck, and another number of shards, but not its locks", async () => {
+  let end;
+  const allowed = new Promise((resolve) => (end = resolve));
+  const groups = [["deaf-0", 4], ["deaf-1", 4], ["deaf-2", 8]].map(([pod, shards]) =>
+    client(pod).group("orders", { shards }));
+  const runs = [groups[0].run(() => allowed)];
+  await shows("#groups tr", /^shop\/orders1 replica, 4 shards4 runningdeaf-0 (new)?40–3$/);
+
+  runs.push(...groups.slice(1).map((group) => group.run(() => allowed)));
+
+  await shows("#groups tr", /2 runningstuck.*from deaf-0 to deaf-1.*ignores the signal.*deaf-2 wants 8 shards/);
+  assert.doesNotMatch(await page.textContent("main"), /_synod-group/);
+  const left = groups.map((group) => group.leave());
+  end();
+  await Promise.all([...left, ...runs]);
+  await shows("#groups .note", "There is no group.");
+});
+
 test("markup in the name of a client stays text", async () => {
   const hostile = client(`${MARKUP}\u202e`);
   await hostile.lock("markup");
@@ -66,10 +85,14 @@ test("markup in the name of a client stays text", async () => {
   const body = JSON.stringify({ namespace: "shop", name: "markup-job", action: "JOB_ACTION_PAUSE", by: "<b>ann</b>" });
   assert.ok((await fetch(`http://${sidecar.httpEndpoint}/v1/JobService/ControlJob`, { method: "POST", body })).ok);
   await shows("#jobs tr", `paused by <b>ann</b>${MARKUP}`);
+  const group = hostile.group("markup-group", { shards: 1 });
+  const running = group.run(() => Promise.reject(MARKUP));
+  await shows("#groups tr", `shard 0: ${MARKUP}`);
 
-  for (const id of ["jobs", "locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
+  for (const id of ["jobs", "groups", "locks", "sessions", "handovers"]) await shows(`#${id}`, `${MARKUP}\ufffd`);
   assert.equal(await page.locator("main img, main b").count(), 0);
   assert.match(await page.title(), /Synod$/);
+  await Promise.all([group.leave(), running]);
 });
 
 test("the Kubernetes namespace of clients is shown, and the filter finds it", async () => {

@@ -72,6 +72,9 @@ try {
   await fetch(`http://${process.env.SYNOD_HTTP_ENDPOINT ?? "127.0.0.1:7404"}/v1/JobService/ControlJob`, {
     method: "POST", body: JSON.stringify({ name: "export-ledger", action: "JOB_ACTION_PAUSE", by: "ann" }) });
   for (const each of shop) each.runJob("sync-stock", "@every 2s", {}, () => sleep(200 + Math.random() * 300));
+  for (const each of shop) {
+    each.group("orders", { shards: 12 }).run((shard) => sleep(60_000, undefined, { signal: shard.signal }));
+  }
   const order = await shop[2].lock("orders/1042");
   const leader = await billing[1].lead("scheduler");
   await queue(billing[0].lead("scheduler"));

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             ""},
         subcommands = {ClusterStatusCommand.class, OverviewCommand.Locks.class,
             OverviewCommand.Elections.class, OverviewCommand.Jobs.class, TeamJobCommand.class,
-            OverviewCommand.Ui.class,
+            OverviewCommand.Groups.class, OverviewCommand.Ui.class,
             RequestCommand.Backup.class, RequestCommand.Restart.class, RequestCommand.Replace.class,
             ReportCommand.class},
         mixinStandardHelpOptions = true,

@@ -12,6 +12,7 @@ import dev.synod.cli.command.Version;
 import dev.synod.cli.demo.DemoCommand;
 import dev.synod.cli.dev.DevCommand;
 import dev.synod.cli.election.ElectionCommand;
+import dev.synod.cli.group.GroupCommand;
 import dev.synod.cli.inject.InjectCommand;
 import dev.synod.cli.job.JobCommand;
 import dev.synod.cli.lock.LockCommand;
@@ -33,9 +34,11 @@ import picocli.CommandLine.Spec;
 /** The top-level command. */
 @Command(name = "synodctl",
         description = """
-                Use and administer Synod clusters: locks, elections, jobs, values, members and backups.""",
-        subcommands = {LockCommand.class, ElectionCommand.class, JobCommand.class, KvCommand.class,
-            SessionCommand.class, ZkCommand.class, ZooKeeperCommand.class, WhoamiCommand.class,
+                Use and administer Synod clusters: locks, elections, jobs, groups, values, members \
+                and backups.""",
+        subcommands = {LockCommand.class, ElectionCommand.class, JobCommand.class, GroupCommand.class,
+            KvCommand.class, SessionCommand.class, ZkCommand.class, ZooKeeperCommand.class,
+            WhoamiCommand.class,
             CanCommand.class, StatusCommand.class, MembersCommand.class, UiCommand.class, FeedCommand.class,
             WaitCommand.class, BackupCommand.class,
             UpgradeCommand.class, VolumeCommand.class, DevCommand.class, InjectCommand.class,

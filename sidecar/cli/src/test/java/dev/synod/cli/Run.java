@@ -9,7 +9,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
@@ -34,6 +36,15 @@ public record Run(int status, String out, String err) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Run run = to(new Output(out, StandardCharsets.UTF_8, false), arguments);
         return new Run(run.status(), out.toString(StandardCharsets.UTF_8), run.err());
+    }
+
+    /** Starts a command line in a JVM that a test can signal. */
+    public static Process inOwnProcess(List<String> line) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(line);
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
     }
 
     /** Runs a command line with this standard output. */

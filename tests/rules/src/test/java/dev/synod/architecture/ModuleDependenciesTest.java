@@ -57,7 +57,7 @@ final class ModuleDependenciesTest {
                     "io.netty", "com.google", "org.slf4j", "javax", "jdk.net", "com.sun.management"),
             // These commands are ordinary clients: they do not use the code of a member.
             ofClientCommands("lock"), ofClientCommands("election"), ofClientCommands("session"),
-            ofClientCommands("job"));
+            ofClientCommands("job"), ofClientCommands("group"));
 
     private static SourceImports imports = new SourceImports();
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GuardedChild {
     static final long POLL_MILLIS = 20;
+    private static final long RARE_POLL_MILLIS = 500;
     private static final Duration TERM_BEFORE_MAX = Duration.ofSeconds(2);
     private static final Duration KILL_BEFORE_MAX = Duration.ofMillis(300);
     private static final Duration NOTICE_AFTER = Duration.ofSeconds(1);
@@ -41,6 +42,7 @@ public final class GuardedChild {
     private boolean stopped;
     private boolean asked;
     private boolean started;
+    private boolean pollsRarely;
 
     /**
      * The reason why a guarantee ended, for messages. It comes from the lock or leadership itself, because
@@ -82,6 +84,21 @@ public final class GuardedChild {
         killBefore = least(ttl.dividedBy(10), KILL_BEFORE_MAX);
     }
 
+    /**
+     * Saves processor time for many children: the guarantee is checked rarely while its end is far away. The
+     * caller must then report each loss with {@link #stop}. Call this before {@link #run}.
+     */
+    public GuardedChild pollingRarely() {
+        pollsRarely = true;
+        return this;
+    }
+
+    private long pollMillis() {
+        return pollsRarely
+                ? Math.clamp(guaranteedFor.get().minus(termBefore).toMillis(), POLL_MILLIS, RARE_POLL_MILLIS)
+                : POLL_MILLIS;
+    }
+
     private static Duration least(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
@@ -98,9 +115,9 @@ public final class GuardedChild {
         ProcessFamily family = exit.begin(() -> ProcessFamily.start(command, variables));
         started = true;
         Process child = family.command();
-        runs(family::end);
+        runs(force -> exit.stop(family, force));
         try {
-            while (!child.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            while (!child.waitFor(pollMillis(), TimeUnit.MILLISECONDS)) {
                 checkGuarantee();
             }
             awaitOthers(family, exit);
@@ -109,7 +126,7 @@ public final class GuardedChild {
             throw e;
         } finally {
             runs(null);
-            exit.finished(!isStopped());
+            exit.finished(family, !isStopped());
         }
         if (isStopped() && exit.isAsked()) {
             throw new InterruptedException("this process was asked to end");

@@ -1,28 +1,32 @@
 package dev.synod.cli.child;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets this process release its locks and leaderships when it receives TERM or Ctrl-C. Otherwise the JVM
  * would end at once, and a lock, or a place in its queue, would remain until the TTL of the session runs out.
  *
  * <p>Open it before the session, on the thread that acquires and releases, so that it is closed last. When
- * this process is asked to end, it also asks a running command to end, and kills the command if that takes
- * too long. If the thread is waiting for a lock, it is interrupted.
+ * this process is asked to end, it also asks the running commands to end, and kills those that take too
+ * long. If the thread is waiting for a lock, it is interrupted.
  */
 public final class ReleaseOnExit implements AutoCloseable {
     private static final Duration COMMAND_MAX = Duration.ofSeconds(10);
     private static final Duration REST_MAX = Duration.ofSeconds(2);
+    private static final Duration HANDOVER_MAX = Duration.ofSeconds(2);
 
     private final Thread holder = Thread.currentThread();
     private final Thread hook = new Thread(this::end, "release-on-exit");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Duration finishWithin;
-    private @Nullable ProcessFamily running;
+    private final boolean handsOver;
+    private final Set<ProcessFamily> running = new HashSet<>();
     private boolean releases;
     private boolean asked;
     private boolean signalled;
@@ -34,8 +38,22 @@ public final class ReleaseOnExit implements AutoCloseable {
 
     /** The same, but a running command may continue for this time before it is asked to end. */
     public ReleaseOnExit(Duration finishWithin) {
+        this(finishWithin, false);
+    }
+
+    private ReleaseOnExit(Duration finishWithin, boolean handsOver) {
         this.finishWithin = finishWithin;
+        this.handsOver = handsOver;
         Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    /**
+     * For a replica of a group, whose commands run on other threads. This thread is interrupted at once, and
+     * leaves the group. The sidecar then stops each command when the next owner is ready. Commands that it
+     * has not stopped within 2 s are asked to end as usual.
+     */
+    public static ReleaseOnExit withHandover() {
+        return new ReleaseOnExit(HANDOVER_MAX, true);
     }
 
     /**
@@ -49,8 +67,17 @@ public final class ReleaseOnExit implements AutoCloseable {
             throw new InterruptedException("this process was asked to end");
         }
         ProcessFamily command = start.get();
-        running = command;
+        running.add(command);
         return command;
+    }
+
+    /** Asks a command to end, or kills it. A handover after a Ctrl-C must not interrupt its cleanup. */
+    void stop(ProcessFamily command, boolean force) {
+        if (handsOver && !force && isAsked()) {
+            command.endWithThisProcess();
+        } else {
+            command.end(force);
+        }
     }
 
     /**
@@ -58,8 +85,8 @@ public final class ReleaseOnExit implements AutoCloseable {
     *
      * @param all whether this process now releases everything, so that it must not be interrupted
     */
-    synchronized void finished(boolean all) {
-        running = null;
+    synchronized void finished(ProcessFamily command, boolean all) {
+        running.remove(command);
         releases = all;
     }
 
@@ -87,17 +114,19 @@ public final class ReleaseOnExit implements AutoCloseable {
 
     private synchronized boolean letsFinish() {
         asked = true;
-        return finishWithin.isPositive() && (running != null || releases);
+        if (handsOver) {
+            holder.interrupt();
+            return true;
+        }
+        return finishWithin.isPositive() && (!running.isEmpty() || releases);
     }
 
-    private synchronized @Nullable ProcessFamily ask() {
-        if (running != null) {
-            signalled = true;
-            running.endWithThisProcess();
-        } else if (!releases) {
+    private synchronized List<ProcessFamily> commandsToEnd() {
+        signalled = !running.isEmpty();
+        if (running.isEmpty() && !releases && !handsOver) {
             holder.interrupt();
         }
-        return running;
+        return List.copyOf(running);
     }
 
     private void end() {
@@ -105,12 +134,25 @@ public final class ReleaseOnExit implements AutoCloseable {
             if (letsFinish() && isClosedWithin(finishWithin)) {
                 return;
             }
-            ProcessFamily command = ask();
-            if (command != null && !command.awaitEnd(COMMAND_MAX, this::isClosedWithin)) {
-                command.end(true);
+            // All at once, so that they share the searches for their processes.
+            for (Thread ending : commandsToEnd().stream()
+                    .map(command -> Thread.ofPlatform().name("end-command").start(() -> end(command)))
+                    .toList()) {
+                ending.join();
             }
             // If the sidecar does not answer, nothing can be released, so do not wait long.
             var _ = isClosedWithin(REST_MAX);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the JVM is ending
+        }
+    }
+
+    private void end(ProcessFamily command) {
+        command.endWithThisProcess();
+        try {
+            if (!command.awaitEnd(COMMAND_MAX, this::isClosedWithin)) {
+                command.end(true);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the JVM is ending
         }

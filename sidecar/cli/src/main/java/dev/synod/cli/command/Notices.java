@@ -40,7 +40,9 @@ public final class Notices {
 
         @Override
         public void publish(LogRecord warning) {
-            notices.accept(warning.getMessage());
+            if (isLoggable(warning)) {
+                notices.accept(warning.getMessage());
+            }
         }
 
         @Override

@@ -6,17 +6,20 @@ import dev.synod.admin.output.Format;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.group.GroupViews;
 import dev.synod.cli.job.JobViews;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.overview.OverviewViews;
 import dev.synod.cli.overview.PageOptions;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
+import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -132,9 +135,42 @@ public abstract class OverviewCommand implements Callable<Integer> {
         }
     }
 
+    /** Lists groups. */
+    @Command(name = "groups",
+            description = "List the groups of all Synod namespaces, with the states of their shards.",
+            footer = {"", "Examples:",
+                "  kubectl synod groups",
+                "  kubectl synod groups default/orders --details"})
+    public static final class Groups extends OverviewCommand {
+        @Mixin private OutputOption output = new OutputOption();
+
+        // spotless:off
+        @Option(names = "--details",
+                description = """
+                        Show the replicas of each group with their shards, and why a shard does not run.""")
+        private boolean withDetails;
+        // spotless:on
+
+        @Override
+        void show(OverviewSource source) {
+            GetOverviewResponse overview = source.read();
+            if (!overview.getGroupsSupported()) {
+                throw new CommandException(ExitStatus.UNAVAILABLE,
+                        "members need release 0.8.0 for groups; see kubectl synod status");
+            }
+            List<Group> groups = overview.getGroupsList();
+            print(output, overview, "group", OverviewViews.groupTrees(groups),
+                    () -> withDetails
+                            ? groups.stream().map(group -> GroupViews.text(group, false))
+                                    .collect(Collectors.joining("\n"))
+                            : OverviewViews.groupTable(groups),
+                    overview.getMoreGroups(), "there is no group");
+        }
+    }
+
     /** Serves the live page. */
     @Command(name = "ui",
-            description = {"Serve a live page with the members, jobs, locks, elections and sessions.",
+            description = {"Serve a live page with the members, jobs, groups, locks, elections and sessions.",
                 "",
                 "The page is read-only, and only this machine can reach it.",
                 ""},

@@ -10,12 +10,16 @@ import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListLocksResponse;
 import dev.synod.coordination.v1.Lock;
 import dev.synod.coordination.v1.LockHolder;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** Lists locks. */
 @Command(name = "list",
-        description = "List the locks in use, with their holders and the length of their queues.",
+        description = {"List the locks in use, with their holders and the length of their queues.",
+            "",
+            "The locks of groups are listed only with a PREFIX that begins with _synod-group/.",
+            ""},
         footer = {"", "Examples:",
             "  synodctl lock list",
             "  synodctl lock list orders/ -o json"})
@@ -35,7 +39,9 @@ final class LockList extends ListCommand<Lock> {
         ListLocksResponse page = sidecar.locks().listLocks(ListLocksRequest.newBuilder()
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());
-        return new Page<>(page.getLocksList(), page.getNextPageToken(), page.getRevision());
+        List<Lock> locks = page.getLocksList().stream()
+                .filter(lock -> Claims.isOfGroup(prefix) || !Claims.isOfGroup(lock.getName())).toList();
+        return new Page<>(locks, page.getNextPageToken(), page.getRevision());
     }
 
     @Override

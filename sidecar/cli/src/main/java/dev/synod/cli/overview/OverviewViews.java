@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.group.GroupViews;
 import dev.synod.cli.job.JobViews;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.coordination.v1.Claimant;
@@ -14,6 +15,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.GetOverviewResponse.Member;
+import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.coordination.v1.Session;
@@ -50,13 +52,26 @@ public final class OverviewViews {
     /** The table of jobs, with one row for each of their last runs. */
     public static String jobTable(List<Job> jobs, int runsMax) {
         Table table = new Table(JobViews.columns("synod-namespace", "job"));
-        for (Job job : jobs) {
-            String name = job.getSpec().getName();
-            int slash = name.indexOf('/');
-            JobViews.addRows(table, List.of(name.substring(0, Math.max(0, slash)), name.substring(slash + 1)),
-                    job, runsMax);
-        }
+        jobs.forEach(job -> JobViews.addRows(table, cells(job.getSpec().getName()), job, runsMax));
         return table.toString();
+    }
+
+    /** The table of groups. */
+    public static String groupTable(List<Group> groups) {
+        Table table = new Table(GroupViews.columns("synod-namespace", "group"));
+        groups.forEach(group -> GroupViews.addRow(table, cells(group.getName()), group));
+        return table.toString();
+    }
+
+    /** Groups, for JSON and YAML. */
+    public static List<Object> groupTrees(List<Group> groups) {
+        return each(groups, group -> GroupViews.tree(group, false));
+    }
+
+    /** The namespace of a stored name, and the rest. */
+    private static List<String> cells(String name) {
+        int slash = name.indexOf('/');
+        return List.of(name.substring(0, Math.max(0, slash)), name.substring(slash + 1));
     }
 
     private static String queue(Entry entry) {
@@ -108,6 +123,8 @@ public final class OverviewViews {
                 .with("moreElections", overview.getMoreElections())
                 .with("jobs", each(overview.getJobsList(), JobViews::tree))
                 .with("moreJobs", overview.getMoreJobs())
+                .with("groups", groupTrees(overview.getGroupsList()))
+                .with("moreGroups", overview.getMoreGroups())
                 .with("sessions", each(overview.getSessionsList(), OverviewViews::session))
                 .with("moreSessions", overview.getMoreSessions())
                 .with("sessionsDenied", overview.getSessionsDenied())

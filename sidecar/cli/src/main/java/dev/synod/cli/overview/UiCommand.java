@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 /** Serves the live page with the data of a member or an agent. */
 @Command(name = "ui",
-        description = {"Serve a live page with the members, jobs, locks, elections and sessions.",
+        description = {"Serve a live page with the members, jobs, groups, locks, elections and sessions.",
             "",
             """
                     The page is read-only, and only this machine can reach it. It shows all Synod namespaces \

@@ -2,6 +2,7 @@ package dev.synod.cli.sidecar;
 
 import dev.synod.admin.output.Tree;
 import dev.synod.coordination.v1.Claimant;
+import dev.synod.state.GroupNames;
 import dev.synod.state.Label;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +26,11 @@ public final class Claims {
     /** A name of the client, after its Kubernetes namespace if that is known. */
     public static String withNamespace(Claimant claimant, String name) {
         return namespace(claimant).isEmpty() ? name : namespace(claimant) + "/" + name;
+    }
+
+    /** Whether a lock belongs to a group, by its name without the namespace. */
+    public static boolean isOfGroup(String lock) {
+        return lock.startsWith(GroupNames.PREFIX);
     }
 
     /** The fields of a claimant, for JSON and YAML. */

@@ -8,6 +8,8 @@ import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.AccessServiceGrpc.AccessServiceBlockingStub;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc.ElectionServiceBlockingStub;
+import dev.synod.coordination.v1.GroupServiceGrpc;
+import dev.synod.coordination.v1.GroupServiceGrpc.GroupServiceBlockingStub;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc.JobServiceBlockingStub;
 import dev.synod.coordination.v1.LockServiceGrpc;
@@ -159,6 +161,11 @@ public final class SidecarConnection implements AutoCloseable {
         return chosen.channel;
     }
 
+    /** Throws a {@link StatusRuntimeException} unless an endpoint answers. It need not have a quorum. */
+    public synchronized void requireAnswer() {
+        chosen = serving();
+    }
+
     private Connection serving() {
         prepare();
         Connection answering = null;
@@ -180,7 +187,9 @@ public final class SidecarConnection implements AutoCloseable {
         }
         if (answering == null) {
             throw Status.UNAVAILABLE.withDescription(
-                    Unanswered.ofSidecar(endpoints).silent("tried each endpoint")).asRuntimeException();
+                    Unanswered.ofSidecar(endpoints)
+                            .silent(hasOthers() ? "tried each endpoint" : "no connection"))
+                    .asRuntimeException();
         }
         return answering;
     }
@@ -220,6 +229,11 @@ public final class SidecarConnection implements AutoCloseable {
     /** The job service, with the same timeout. */
     public JobServiceBlockingStub jobs() {
         return within(JobServiceGrpc.newBlockingStub(channel()));
+    }
+
+    /** The group service, with the same timeout. */
+    public GroupServiceBlockingStub groups() {
+        return within(GroupServiceGrpc.newBlockingStub(channel()));
     }
 
     /** The value service, with the same timeout. */

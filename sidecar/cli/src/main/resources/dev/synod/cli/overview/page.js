@@ -1,5 +1,5 @@
 // The live page. Clients choose the names that it shows, so all of them become text nodes, and never markup.
-// OverviewViews.java and JobViews.java write these types.
+// OverviewViews.java, JobViews.java and GroupViews.java write these types.
 
 /**
  * @typedef {{ pod: string, kubernetesNamespace: string, identity: string, sessionId: number,
@@ -20,9 +20,15 @@
  *   error: string }} Run
  * @typedef {{ name: string, schedule: string, zone: string, state: string, next: string | null, runs: Run[],
  *   pausedBy: string | null, triggeredBy: string | null, repeat: string | null }} Job
+ * @typedef {{ id: string, identity: string, state: string, shards: number[], shardCount: number,
+ *   shardCountInForce: boolean, stuckShards: number[], error: string }} Replica
+ * @typedef {{ name: string, shards: number, replicas: Replica[],
+ *   exceptions: { state: string, shards: number[], reason: string }[],
+ *   moves: { from: string | null, to: string, shards: number[] }[] }} Group
  * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
  *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
- *   sessionsDenied: boolean, handovers: Handover[], jobs: Job[], moreJobs: boolean }} Overview
+ *   sessionsDenied: boolean, handovers: Handover[], jobs: Job[], moreJobs: boolean, groups: Group[],
+ *   moreGroups: boolean }} Overview
  */
 
 const REFRESH_MS = 1000;
@@ -30,6 +36,8 @@ const PATIENCE_MS = 10_000;
 const ROWS_FOLDED = 12;
 const WAITERS_NAMED = 3;
 const RUNS_SHOWN = 3;
+/** Of the replicas and of the moves of a group, unless the filter is in use. */
+const LINES_SHOWN = 6;
 const NAMESPACE_LABEL = "synod.dev/namespace";
 
 /** @type {Record<string, string>} */
@@ -43,9 +51,9 @@ const CAUSES = {
   "session-expired": "lost it, because its session expired",
 };
 
-/** Other outcomes of runs and states of jobs are red. @type {Record<string, string>} */
+/** Other outcomes of runs, and states of jobs and shards, are red. @type {Record<string, string>} */
 const COLOURS = { succeeded: "green", running: "blue", missed: "amber", paused: "amber", stopped: "amber",
-  skipped: "amber" };
+  skipped: "amber", moving: "blue", starting: "blue", resharding: "amber", "no-capacity": "amber" };
 const CLOCK = new Intl.DateTimeFormat("en-GB", {
   day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });
 
@@ -172,11 +180,13 @@ function outcome(run) {
   return node;
 }
 
+/** A line that is cut if it is long, and whole in its tooltip. @param {string} text */
+const remark = (text) => Object.assign(element("div", "faint remark", text), { title: printable(text) });
+
 /** What people have asked for, and why the last run did not succeed. @param {Job} job */
 function jobNotes({ pausedBy, triggeredBy, repeat, runs }) {
   return [pausedBy && `paused by ${pausedBy}`, triggeredBy && `a trigger by ${triggeredBy} waits`, runs[0]?.error,
-    repeat && `repeats at ${CLOCK.format(new Date(repeat))}`].flatMap((note) =>
-    (note ? [Object.assign(element("div", "faint remark", note), { title: printable(note) })] : []));
+    repeat && `repeats at ${CLOCK.format(new Date(repeat))}`].flatMap((note) => (note ? [remark(note)] : []));
 }
 
 /** @param {Run} run */
@@ -206,6 +216,55 @@ function jobRow(job) {
       Object.assign(element("div", "", run.identity || "–"), { title: printable(run.identity) }))),
     element("td", "", ...runs.map((run) => element("div", "", runTime(run)))));
 }
+
+/** Ascending numbers, as in "0–3, 7". @param {number[]} numbers */
+const ranges = (numbers) => numbers.map((shard, index) => {
+  if (numbers[index - 1] !== shard - 1) return `${index ? ", " : ""}${shard}`;
+  return numbers[index + 1] === shard + 1 ? "" : `–${shard}`;
+}).join("");
+
+/** @template T @param {T[]} items @param {(item: T) => Node[]} lines */
+function firstLines(items, lines) {
+  const shown = filter.value.trim() ? items : items.slice(0, LINES_SHOWN);
+  const others = items.length - shown.length;
+  return [...shown.flatMap(lines), ...(others ? [remark(`and ${number(others)} more; filter to see all`)] : [])];
+}
+
+/** @param {Replica} replica */
+const replicaNotes = ({ shardCount, shardCountInForce, stuckShards, error }) => [
+  shardCountInForce ? "" : `wants ${shardCount} shards, which is not the number in force`,
+  stuckShards.length ? `ignores the signal for ${ranges(stuckShards)}` : "", error].filter(Boolean);
+
+/** @param {Replica} replica */
+function replicaLines(replica) {
+  const { id, identity, state, shards } = replica;
+  const line = element("div", "remark", identity || id, " ",
+    ...(state === "settled" ? [] : [element("span", "chip", state)]),
+    ...(shards.length ? [element("span", "chip blue", shards.length), element("span", "faint", ranges(shards))] : []));
+  line.title = ranges(shards);
+  return [line, ...replicaNotes(replica).map(remark)];
+}
+
+/** @param {number} count @param {string} word */
+const counted = (count, word) => `${number(count)} ${word}${count === 1 ? "" : "s"}`;
+
+/** @param {Group} group */
+function groupRow({ name: stored, shards, replicas, exceptions, moves }) {
+  const running = exceptions.reduce((rest, set) => rest - set.shards.length, shards);
+  const noted = (/** @type {Replica} */ replica) => Math.sign(replicaNotes(replica).length);
+  return element("tr", "",
+    element("td", "", element("div", "", name(stored)),
+      element("div", "faint", `${counted(replicas.length, "replica")}, ${counted(shards, "shard")}`)),
+    element("td", "", ...(running ? [element("div", "", element("span", "chip green", `${running} running`))] : []),
+      ...exceptions.flatMap((set) => [
+        Object.assign(element("div", "remark", badge(set.state), ranges(set.shards)), { title: ranges(set.shards) }),
+        element("div", "faint", set.reason)]),
+      ...firstLines(moves, (move) =>
+        [remark(`${ranges(move.shards)}: ${move.from === null ? "" : `from ${move.from} `}to ${move.to}`)])),
+    element("td", "", ...firstLines(replicas.toSorted((one, other) => noted(other) - noted(one)), replicaLines)));
+}
+
+const isWell = (/** @type {Group} */ group) => group.exceptions.every(({ state }) => state in COLOURS);
 
 /** @param {Session} session @param {Map<number, number>} holds @param {Map<number, number>} waits */
 function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {
@@ -305,6 +364,13 @@ function show() {
     row: jobRow,
     empty: "There is no job.",
     more: overview.moreJobs,
+  });
+  section("groups", overview.groups.toSorted((one, other) => Number(isWell(one)) - Number(isWell(other))), {
+    words: (group) =>
+      [group.name, ...group.exceptions.map((set) => set.state), ...group.replicas.map((replica) => replica.identity)],
+    row: groupRow,
+    empty: "There is no group.",
+    more: overview.moreGroups,
   });
   entrySection("locks", locks, overview.moreLocks, "No lock is held.", revision);
   entrySection("elections", elections, overview.moreElections, "No election has a candidate.", revision);

@@ -3,7 +3,6 @@ package dev.synod.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.cli.Main;
 import dev.synod.cli.Run;
 import dev.synod.node.AgentNode;
 import dev.synod.node.core.Halt;
@@ -292,14 +291,6 @@ final class JobCommandsTest {
         }
     }
 
-    private static Process process(List<String> line) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
-        command.addAll(line);
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    }
-
     /** Starts a replica of a job that runs only when it is triggered. */
     private Future<Run> replica(String job, String options, String script) {
         Future<Run> replica =
@@ -350,7 +341,7 @@ final class JobCommandsTest {
     @Test
     void afterTermARunFinishesAndNoOtherOneStarts() throws Exception {
         Path end = folder.resolve("finish.end");
-        Process replica = process(script(socket("agent"), "finish", OFTEN, "--finish-within 5m",
+        Process replica = Run.inOwnProcess(script(socket("agent"), "finish", OFTEN, "--finish-within 5m",
                 "note $$; until [ -e %s ]; do sleep 0.1; done".formatted(end)));
         try {
             Start start = awaitStarts("finish", 1).getFirst();
@@ -397,7 +388,7 @@ final class JobCommandsTest {
     @CsvSource({"143, lost", "0, succeeded"})
     void termEndsTheCommandAndRecordsItsOutcome(int status, String outcome) throws Exception {
         String job = "term-" + status;
-        Process replica = process(script(socket("agent"), job, OFTEN, "--ttl 1m",
+        Process replica = Run.inOwnProcess(script(socket("agent"), job, OFTEN, "--ttl 1m",
                 "trap 'exit %s' TERM; sleep 600 & note $!; wait".formatted(status)));
         try {
             Start start = awaitStarts(job, 1).getFirst();

@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobState;
+import dev.synod.coordination.v1.ShardState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -101,6 +102,10 @@ final class PluginTest {
         job.addRunsBuilder().setOutcome(JobOutcome.JOB_OUTCOME_LOST).setIdentity(hostile.getIdentity())
                 .getPlannedBuilder().setSeconds(3_600);
         job.addRunsBuilder().setOutcomeValue(99).setIdentity("web-1").getDurationBuilder().setSeconds(4);
+        var group = overview.setGroupsSupported(true).addGroupsBuilder().setName("team/orders").setShards(8);
+        group.addReplicasBuilder().setIdentity(hostile.getIdentity()).setShardCount(8).addShards(0)
+                .addShards(1);
+        group.addExceptionsBuilder().setState(ShardState.SHARD_STATE_UNCLAIMED).addShards(7);
         write("exec---stdin", "[ $3 = %s ] || { echo gone >&2; exit 1; }; while read -r _; do echo %s; done"
                 .formatted(pod, Base64.getEncoder().encodeToString(overview.build().toByteArray())));
     }
@@ -282,6 +287,7 @@ final class PluginTest {
         assertThat(table.out()).isEmpty();
         assertThat(table.err()).contains("no lock is held");
         assertThat(run("elections", "orders/").err()).contains("a prefix begins with the Synod namespace");
+        assertThat(run("groups").err()).contains("members need release 0.8.0");
         assertThat(json.out()).contains("\"locks\": []");
         assertThat(json.err()).isEmpty();
     }
@@ -322,6 +328,20 @@ final class PluginTest {
         assertThat(run("jobs", "-o", "json").out()).contains("\"name\": \"team/billing/report\"",
                 "\"durationMillis\": 4000");
         assertThat(run("jobs", "--runs", "0").status()).isEqualTo(64);
+    }
+
+    @Test
+    void groupsAreListedAndShownWithoutValues() throws IOException {
+        feed("orders-2", true);
+
+        assertThat(run("groups").out()).isEqualToIgnoringWhitespace("""
+                SYNOD-NAMESPACE GROUP REPLICAS SHARDS EACH STATE
+                team orders 1 8 2 1 unclaimed
+                """);
+        assertThat(run("groups", "--details").out()).containsPattern("a\\?\\[2J\\?\\?b .* 0-1\n")
+                .containsPattern("unclaimed +7 +no owner").doesNotContain("VALUE");
+        assertThat(run("groups", "-o", "json").out()).contains("\"name\": \"team/orders\"")
+                .doesNotContain("\"value\"");
     }
 
     @Test

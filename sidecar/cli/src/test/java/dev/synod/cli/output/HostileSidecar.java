@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
+import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
@@ -37,7 +38,8 @@ final class HostileSidecar implements AutoCloseable {
     private static final List<ServiceDescriptor> SERVICES = List.of(AdminServiceGrpc.getServiceDescriptor(),
             ElectionServiceGrpc.getServiceDescriptor(), LockServiceGrpc.getServiceDescriptor(),
             SessionServiceGrpc.getServiceDescriptor(), ValueServiceGrpc.getServiceDescriptor(),
-            AccessServiceGrpc.getServiceDescriptor(), JobServiceGrpc.getServiceDescriptor());
+            AccessServiceGrpc.getServiceDescriptor(), JobServiceGrpc.getServiceDescriptor(),
+            GroupServiceGrpc.getServiceDescriptor());
 
     private final String text;
     private final boolean refuses;

@@ -6,8 +6,12 @@ import dev.synod.admin.output.Output;
 import dev.synod.cli.Main;
 import dev.synod.cli.Run;
 import dev.synod.repository.Repository;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,12 +52,13 @@ final class HostileTextTest {
             "session close 1", "status", "members", "upgrade",
             "upgrade --finish", "wait --for leader", "backup -f -", "job list", "job show a",
             "job delete a", "job trigger a", "job pause a", "job resume a", "job stop a",
-            "job prune --idle 1h");
+            "job prune --idle 1h", "group list", "group show a");
 
     /** Commands that need a session, which this server does not support: they print its error. */
     private static final List<String> HOLDING =
             List.of("lock run a -- true", "lock a -- true", "election run a -- true", "elect a -- true",
-                    "demo --rounds 1", "job run a --schedule @daily -- true");
+                    "demo --rounds 1", "job run a --schedule @daily -- true",
+                    "group run a --shards 2 -- true");
 
     static final List<String> REFUSED = Stream.concat(ASKING.stream(), HOLDING.stream()).toList();
 
@@ -118,6 +123,22 @@ final class HostileTextTest {
                     "true");
             assertThat(run.status()).isEqualTo(69);
             assertThat(run.err()).contains("too old for jobs");
+        }
+    }
+
+    @Test
+    void aSidecarWithoutGroupsIsReportedAsTooOld() throws Exception {
+        Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .build().start();
+        try {
+            for (String line : List.of("list E", "show a E", "run a E true", "run a --shards 2 E true")) {
+                Run run = Run.of((Object[]) ("group " + line)
+                        .replace("E", "--endpoint=127.0.0.1:" + old.getPort()).split(" ", -1));
+                assertThat(run.status()).as(line).isEqualTo(69);
+                assertThat(run.err()).as(line).contains("for groups", "0.8.0");
+            }
+        } finally {
+            old.shutdownNow();
         }
     }
 

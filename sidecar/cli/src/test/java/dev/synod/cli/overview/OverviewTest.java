@@ -8,11 +8,14 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
+import dev.synod.client.Shard;
+import dev.synod.client.Value;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.GetOverviewResponse.Member;
+import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Session;
 import dev.synod.node.AgentNode;
 import dev.synod.node.core.Halt;
@@ -115,8 +118,9 @@ final class OverviewTest {
 
     @Test
     void aClientSeesOnlyWhatItMayRead() throws Exception {
-        try (TestCluster cluster = TestCluster.start(1, List.of("container:admin read,hold,administer *",
-                "container:team read default/team/", "container:blind hold *"));
+        try (TestCluster cluster = TestCluster.start(1,
+                List.of("container:admin read,write,hold,administer *",
+                        "container:team read default/team/", "container:blind hold *"));
                 Coordination admin = cluster.member(0).client("container:admin").connect();
                 Coordination other =
                         cluster.member(0).client("container:admin").namespace("other").connect()) {
@@ -124,17 +128,24 @@ final class OverviewTest {
             var _ = admin.lock("team/a").acquire(PATIENCE);
             var _ = admin.lock("private").acquire(PATIENCE);
             var _ = other.lock("team/a").acquire(PATIENCE);
+            for (String group : List.of("team/a", "team", "private")) {
+                var _ = admin.group(group).join();
+            }
+            var _ = other.group("team/a").join();
             String all = "--token-file=" + cluster.tokenFile("container:admin");
             String team = "--token-file=" + cluster.tokenFile("container:team");
 
             assertThat(read(member, "", all).getLocksList()).extracting(Entry::getName)
                     .containsExactly("default/private", "default/team/a", "other/team/a");
+            assertThat(read(member, "", all).getGroupsList()).extracting(Group::getName)
+                    .containsExactly("default/private", "default/team", "default/team/a", "other/team/a");
             assertThat(read(member, "other/", all).getLocksList()).hasSize(1);
             for (String prefix : List.of("", "default/", "default/team/a")) {
                 GetOverviewResponse seen = read(member, prefix, team);
                 assertThat(seen.getLocksList()).extracting(Entry::getName).containsExactly("default/team/a");
                 assertThat(seen.getHandoversList()).extracting(Handover::getName)
                         .containsExactly("default/team/a");
+                assertThat(seen.getGroupsList()).extracting(Group::getName).containsExactly("default/team/a");
                 assertThat(seen.getSessionsList()).isEmpty();
                 assertThat(seen.getSessionsDenied()).isTrue();
             }
@@ -160,17 +171,42 @@ final class OverviewTest {
                         halt);
                 Coordination client = Coordination.builder().endpoint("unix://" + folder.resolve("agent"))
                         .connectTimeout(PATIENCE).connect()) {
+            // One name is before the locks of groups, and one after them.
+            var _ = client.lock("Job").acquire(PATIENCE);
             var _ = client.lock("job").acquire(PATIENCE);
+            var _ = client.group("orders").shards(120).value(Value.of("secret")).start(Shard::awaitSignal);
 
-            GetOverviewResponse overview =
-                    read("unix://" + folder.resolve("agent"), "", GetOverviewResponse::getConfirmed);
+            GetOverviewResponse overview = read("unix://" + folder.resolve("agent"), "",
+                    it -> it.getGroupsCount() == 1 && it.getGroups(0).getExceptionsCount() == 0);
 
             assertThat(agent.connected()).isTrue();
             assertThat(overview.getMembersList()).singleElement().matches(Member::getLeader);
             assertThat(overview.getLocks(0).getHolders(0).getClaimant().getSessionId())
                     .isEqualTo(client.session().number());
+            assertThat(overview.getGroups(0).getReplicas(0).getShardsCount()).isEqualTo(120);
+            assertThat(overview.toString()).doesNotContain("secret", "_synod-group");
+            assertThat(overview.getLocksList()).extracting(Entry::getName)
+                    .containsExactly("default/Job", "default/job");
+            assertThat(overview.getHandoversList()).hasSize(2);
         }
         assertThat(halts).isEmpty();
+    }
+
+    @Test
+    void aLongListOfGroupsIsCutAndHasSomeOfEachTeam() {
+        try (TestCluster cluster = TestCluster.start(1);
+                Coordination client = cluster.member(0).client().connect()) {
+            for (int i = 0; i < 20; i++) {
+                var _ = client.group("noisy/" + i).shards(1_024).maxShards(1).start(Shard::awaitSignal);
+            }
+            var _ = client.group("quiet/web").join();
+
+            GetOverviewResponse overview = read(cluster.member(0), "");
+
+            assertThat(overview.getMoreGroups()).isTrue();
+            assertThat(overview.getGroupsList()).hasSize(17).extracting(Group::getName).isSorted()
+                    .contains("default/quiet/web");
+        }
     }
 
     @Test

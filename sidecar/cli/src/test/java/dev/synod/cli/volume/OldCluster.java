@@ -13,6 +13,7 @@ import dev.synod.state.Applied;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.LockMode;
+import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.Restore;
@@ -56,6 +57,15 @@ final class OldCluster {
             tokens.add(token(state, session, tokens.size()));
             commands.add(acquire(session, tokens.size() - 1));
         }
+        return this;
+    }
+
+    /** Lets the session of {@link #grant} hold a shard, as a replica of the group "orders". */
+    OldCluster join() {
+        String part = "default/_synod-group/orders/";
+        apply(Command.Commit.of(Request.NONE, new Operation.Put(part + "replica-1-o", Bytes.EMPTY, session)));
+        apply(new Command.AcquireLock(Request.unremembered(session), part + "shard-1-0", "o",
+                LockMode.EXCLUSIVE, 1, false));
         return this;
     }
 

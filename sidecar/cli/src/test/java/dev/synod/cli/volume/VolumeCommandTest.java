@@ -8,6 +8,8 @@ import dev.synod.admin.volume.NewEra;
 import dev.synod.admin.volume.RevisionOptions;
 import dev.synod.cli.Run;
 import dev.synod.state.Command;
+import dev.synod.state.CommandCodec;
+import dev.synod.state.KeyRange;
 import dev.synod.state.StateMachine;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.FileDiskRenewal;
@@ -285,6 +287,24 @@ final class VolumeCommandTest {
         StateMachine state = OldCluster.start(fresh());
         assertThat(OldCluster.nextToken(state, cluster.session()))
                 .isGreaterThanOrEqualTo(cluster.tokens().getLast() + Command.NewEra.LEAP);
+    }
+
+    @Test
+    void aRestoredGroupEndsWithTheSessionsOfItsReplicas() throws Exception {
+        OldCluster cluster = new OldCluster().grant(1).join();
+        Path backup = folder.resolve("backup");
+        cluster.backUpTo(backup);
+        Run.of("volume", "restore", backup, "--into", fresh(), "--yes", "--address", "here:1");
+        StateMachine state = OldCluster.start(fresh());
+        KeyRange group = KeyRange.prefix("default/_synod-group/");
+        assertThat(state.firstValues(group, 9, 0)).hasSize(1);
+        assertThat(state.locks(group, 9)).hasSize(1);
+
+        state.apply(state.appliedIndex() + 1,
+                CommandCodec.encode(new Command.CloseSession(cluster.session())));
+
+        assertThat(state.firstValues(group, 9, 0)).isEmpty();
+        assertThat(state.locks(group, 9)).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Age;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
+import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
 import dev.synod.member.Handovers;
 import dev.synod.member.Member;
@@ -17,6 +18,7 @@ import dev.synod.paxos.MemberRef;
 import dev.synod.state.Claim;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
+import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Label;
@@ -27,7 +29,9 @@ import dev.synod.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -39,8 +43,10 @@ import java.util.function.Predicate;
 final class Overview {
     private static final int ITEMS_MAX = 2_000;
     private static final int CLAIMANTS_MAX = 16;
-    /** An eighth of a response. */
+    /** Each list gets one or more shares of a response. */
     private static final int SHARE_BYTES = 128 << 10;
+    /** A shard needs few bytes, but its lock must be read. */
+    private static final int GROUP_ITEMS_MAX = 16_384;
 
     private final Member member;
     private final StateMachine state;
@@ -61,9 +67,10 @@ final class Overview {
         Configuration configuration = member.replica().configuration();
         configuration.voters().forEach(it -> view.addMembers(member(it, connected, slowness).setVoter(true)));
         configuration.observers().forEach(it -> view.addMembers(member(it, connected, slowness)));
-        view.setMoreLocks(fill(names(state::locks), this::lock, 4 * SHARE_BYTES, view::addLocks));
+        view.setMoreLocks(fill(names(this::locksOutsideGroups), this::lock, 4 * SHARE_BYTES, view::addLocks));
         view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
         addJobs(view);
+        addGroups(view);
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
             view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
@@ -94,6 +101,62 @@ final class Overview {
         }
         jobs.sort(Comparator.comparing(job -> job.getSpec().getName()));
         view.addAllJobs(jobs).setMoreJobs(value != null);
+    }
+
+    private void addGroups(GetOverviewResponse.Builder view) {
+        var stored = new StoredGroups(state);
+        // The keys of the group "a" also have the prefix "a/".
+        List<String> names = inTurns(names((range, limit) -> stored.names(range.from(), "", limit).stream()
+                .filter(range::contains).toList()));
+        view.setMoreGroups(names.size() > ITEMS_MAX);
+        List<Group> groups = new ArrayList<>();
+        long bytes = 0;
+        int items = 0;
+        for (String name : names.subList(0, Math.min(names.size(), ITEMS_MAX))) {
+            // The last group may exceed the limits, so that each one can be seen with its prefix.
+            if (bytes > 2 * SHARE_BYTES || items >= GROUP_ITEMS_MAX) {
+                view.setMoreGroups(true);
+                break;
+            }
+            Group whole = stored.view(name, name);
+            bytes += whole.getSerializedSize();
+            items += GroupSurvey.items(whole);
+            Group.Builder group = whole.toBuilder();
+            group.getReplicasBuilderList().forEach(replica -> replica.clearValue().clearPreviousShards());
+            if (group.getReplicasCount() > 0) {
+                groups.add(group.build());
+            }
+        }
+        groups.sort(Comparator.comparing(Group::getName));
+        view.addAllGroups(groups).setGroupsSupported(true);
+    }
+
+    /** The first name of each team, then the second, and so on: a list that is cut has some of each. */
+    private static List<String> inTurns(List<String> names) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<String, Integer> turns = new HashMap<>();
+        names.forEach(name -> turns.put(name, counts.merge(NamedSeries.team(name), 1, Integer::sum)));
+        return names.stream().sorted(Comparator.comparingInt(name -> turns.getOrDefault(name, 0))).toList();
+    }
+
+    /** Jumps over the locks of groups, because a namespace may have any number of them. */
+    private List<String> locksOutsideGroups(KeyRange range, int limit) {
+        List<String> names = new ArrayList<>();
+        for (KeyRange rest = range; names.size() < limit;) {
+            List<String> next = state.locks(rest, 1);
+            if (next.isEmpty()) {
+                break;
+            }
+            String name = next.getFirst();
+            KeyRange ofGroups = KeyRange.prefix(Namespace.of(name).stored(GroupNames.PREFIX));
+            if (ofGroups.contains(name)) {
+                rest = new KeyRange(ofGroups.end(), range.end());
+            } else {
+                names.add(name);
+                rest = range.after(name);
+            }
+        }
+        return names;
     }
 
     /** Adds the messages of the first items, and returns whether items were left out. */

@@ -1,0 +1,172 @@
+package dev.synod.cli.group;
+
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.cli.child.GuardedChild;
+import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.child.UserCommand;
+import dev.synod.cli.command.Notices;
+import dev.synod.cli.sidecar.ClientOptions;
+import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.client.Coordination;
+import dev.synod.client.CoordinationException;
+import dev.synod.client.Group;
+import dev.synod.client.Replica;
+import dev.synod.client.Value;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Joins a group, and runs a command for each shard that this replica gets. */
+@Command(name = "run",
+        customSynopsis = "synodctl group run [OPTION]... NAME [--shards N] -- COMMAND [ARGUMENT]...",
+        description = {"Join a group, and run a command for each shard of this replica.",
+            "",
+            """
+                    Start this in every replica. The replicas share the shards evenly, and each shard has at \
+                    most one process. It finds its number, from 0, in SYNOD_SHARD, the number of all shards \
+                    in SYNOD_SHARDS, the name of the group in SYNOD_GROUP_NAME, and its lock and fencing \
+                    token in SYNOD_LOCK_NAME and SYNOD_FENCING_TOKEN. A command that ends starts again after \
+                    a pause; after an exit status other than 0, preferably in another replica.""",
+            "",
+            """
+                    When a shard moves, its command and all processes that it started are asked to end \
+                    (TERM). They keep the shard until they have ended, and are never killed for a move. If \
+                    the shard cannot be renewed in time, they get TERM, and KILL before another replica can \
+                    start. When synodctl is asked to end, it hands its shards over: the commands get TERM, \
+                    and KILL after about 10s, or after --ttl if that is shorter.""",
+            "",
+            """
+                    Without --shards, the group only lists its replicas. The command then starts once, when \
+                    this replica has joined, and the replica leaves when the command ends. The command has \
+                    no lock, so it continues during an outage, after which the replica joins again.""",
+            ""},
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {
+            "any:without --shards, the exit status of the command",
+            "64:a setting is invalid, or the command is not an executable file",
+            "69:no sidecar answers at the start, or it is too old for groups"},
+        footer = {"", "Examples:",
+            "  synodctl group run orders --shards 64 -- ./consume",
+            "  synodctl group run node-ids --shards 1024 --max-shards 1 -- ./serve   # a unique number",
+            "  synodctl group run web --value \"http://$POD_IP:8000\" -- ./serve       # only listed"})
+final class GroupRun implements Callable<Integer> {
+    private static final Duration WITHOUT_LIMIT = Duration.ofDays(100_000);
+
+    @Spec CommandSpec spec = CommandSpec.create();
+
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private ClientOptions client = new ClientOptions();
+
+    // spotless:off
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
+    private String name = "";
+
+    @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND",
+            description = "The command to run and its arguments, after --.")
+    private List<String> command = new ArrayList<>();
+
+    @Option(names = "--shards", paramLabel = "N",
+            description = """
+                    The number of shards of the group, 1 to 1024. If replicas differ, the number of most \
+                    replicas is in force, and the others get no shard.""")
+    private @Nullable Integer shards;
+
+    @Option(names = "--max-shards", paramLabel = "N",
+            description = "Hold at most N shards in this replica; default no limit.")
+    private @Nullable Integer maxShards;
+
+    @Option(names = "--value", paramLabel = "TEXT",
+            description = "What others can read about this replica, such as its address; at most 512 bytes.")
+    private String value = "";
+    // spotless:on
+
+    @Override
+    public Integer call() throws InterruptedException {
+        check();
+        try (ReleaseOnExit exit = shards == null ? new ReleaseOnExit() : ReleaseOnExit.withHandover();
+                Notices.OfClient notices = new Notices.OfClient(spec);
+                Coordination coordination = client.withoutSession(options)) {
+            notices.setFilter(warning -> !(warning.getThrown() instanceof ShardCommand.Failed));
+            Group group = ClientOptions.checked(() -> coordination.group(name)).value(Value.of(value));
+            return shards == null ? runListed(group, exit) : runShards(group, shards, exit);
+        }
+    }
+
+    private void check() {
+        if (command.isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE, """
+                    there is no command to run: write it after --, as in synodctl group run %s --shards 8 \
+                    -- ./consume; see synodctl group run --help"""
+                    .formatted(name));
+        }
+        if (shards != null && shards < 1) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--shards is %s; allowed: 1 to 1024".formatted(shards));
+        }
+        if (maxShards != null && (shards == null || maxShards < 1)) {
+            throw new CommandException(ExitStatus.USAGE, shards == null
+                    ? "--max-shards has no effect without --shards"
+                    : "--max-shards is %s; allowed: 1 or more".formatted(maxShards));
+        }
+        UserCommand.check(command); // now, and not at the first shard
+    }
+
+    private int runListed(Group group, ReleaseOnExit exit) throws InterruptedException {
+        try (Replica replica = started(group::join)) {
+            awaitJoined(replica);
+            return new GuardedChild(command, Map.of("SYNOD_GROUP_NAME", name), client.ttl(),
+                    () -> WITHOUT_LIMIT, Notices.of(spec)).run(exit).orElseThrow();
+        }
+    }
+
+    /** Ends only with an interrupt. */
+    private int runShards(Group group, int count, ReleaseOnExit exit) throws InterruptedException {
+        var task = new ShardCommand(command,
+                Map.of("SYNOD_GROUP_NAME", name, "SYNOD_SHARDS", Integer.toString(count)), client.ttl(), exit,
+                Notices.of(spec));
+        Group sharded = group.shards(count).maxShards(maxShards == null ? 0 : maxShards);
+        try (Replica replica = started(() -> sharded.start(task))) {
+            awaitJoined(replica);
+            while (true) {
+                Thread.sleep(WITHOUT_LIMIT);
+            }
+        }
+    }
+
+    private static Replica started(Supplier<Replica> start) {
+        try {
+            return start.get();
+        } catch (CoordinationException e) {
+            throw e.status() == Status.Code.UNIMPLEMENTED // the sidecar is too old
+                    ? new CommandException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    /** Outlasts a cluster without a quorum, but not a wrong endpoint. */
+    private void awaitJoined(Replica replica) throws InterruptedException {
+        if (!replica.awaitJoined(Duration.ZERO)) {
+            try (SidecarConnection sidecar = options.open()) {
+                sidecar.requireAnswer();
+            }
+        }
+        if (!replica.awaitJoined(WITHOUT_LIMIT)) {
+            throw new InterruptedException("this process was asked to end");
+        }
+        Notices.of(spec).accept("this replica has joined the group " + name);
+    }
+}

@@ -1,0 +1,51 @@
+package dev.synod.cli.group;
+
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.OutputOption;
+import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.coordination.v1.GetGroupRequest;
+import dev.synod.coordination.v1.GetGroupResponse;
+import dev.synod.coordination.v1.Group;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Shows one group. */
+@Command(name = "show",
+        description = "Show the replicas of a group with their shards, and why a shard does not run.",
+        exitCodeListHeading = "Exit status:%n",
+        exitCodeList = {"0:the group has replicas", "1:the group has no replica"},
+        footer = {"", "Examples:",
+            "  synodctl group show orders",
+            "  synodctl group show orders -o json"})
+final class GroupShow implements Callable<Integer> {
+    @Mixin private SidecarOptions options = new SidecarOptions();
+
+    @Mixin private OutputOption output = new OutputOption();
+
+    // spotless:off
+    @Parameters(paramLabel = "NAME", description = "The name of the group.")
+    private String name = "";
+    // spotless:on
+
+    @Override
+    public Integer call() {
+        GetGroupResponse response;
+        try (SidecarConnection sidecar = options.open()) {
+            response = GroupCommand.read(() -> sidecar.groups().getGroup(
+                    GetGroupRequest.newBuilder().setNamespace(options.namespace()).setName(name).build()));
+        }
+        Group group = response.getGroup();
+        if (group.getReplicasCount() == 0) {
+            throw new CommandException(ExitStatus.NO,
+                    "the group %s has no replica in the namespace %s; see synodctl group list".formatted(name,
+                            options.namespace()));
+        }
+        output.print(GroupViews.tree(group, true).with("revision", response.getRevision()),
+                () -> GroupViews.text(group, true));
+        return ExitStatus.OK.status();
+    }
+}

@@ -1,0 +1,233 @@
+package dev.synod.cli.group;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.synod.admin.output.Printable;
+import dev.synod.admin.output.Table;
+import dev.synod.admin.output.Tree;
+import dev.synod.cli.sidecar.Claims;
+import dev.synod.cli.values.Values;
+import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ShardSet;
+import dev.synod.coordination.v1.ShardState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Shows groups as text, and as trees for JSON, YAML and the live page. */
+public final class GroupViews {
+    /** Shards that go from one replica to another. {@code from} is null if they have no owner. */
+    private record Move(@Nullable GroupReplica from, GroupReplica to, List<Integer> shards) {}
+
+    private GroupViews() {}
+
+    /** The columns for {@link #addRow}, after those that name a group. */
+    public static String[] columns(String... names) {
+        return Stream.concat(Stream.of(names), Stream.of("replicas", "shards", "each", "state"))
+                .toArray(String[]::new);
+    }
+
+    /** Adds the row of a group. */
+    public static void addRow(Table table, List<String> names, Group group) {
+        table.row(Stream.concat(names.stream(),
+                Stream.of(group.getReplicasCount(), group.getShards(), shares(group), summary(group)))
+                .toArray());
+    }
+
+    /** The smallest and the greatest number of shards that a replica holds. */
+    private static String shares(Group group) {
+        if (group.getShards() == 0) {
+            return "";
+        }
+        IntSummaryStatistics shares =
+                group.getReplicasList().stream().mapToInt(GroupReplica::getShardsCount).summaryStatistics();
+        return shares.getMin() + (shares.getMin() == shares.getMax() ? "" : "-" + shares.getMax());
+    }
+
+    private static String summary(Group group) {
+        StringJoiner parts = new StringJoiner(", ").setEmptyValue("ok");
+        group.getExceptionsList().forEach(set -> parts.add(set.getShardsCount() + " " + state(set)));
+        long others = group.getReplicasList().stream().filter(replica -> !isInForce(group, replica)).count();
+        if (others > 0) {
+            parts.add("%s %s another number of shards".formatted(others,
+                    others == 1 ? "replica wants" : "replicas want"));
+        }
+        return parts.toString();
+    }
+
+    /** Whether the number of shards of a replica is that of its group, or the replica wants no shards. */
+    private static boolean isInForce(Group group, GroupReplica replica) {
+        return replica.getShardCount() == 0 || replica.getShardCount() == group.getShards();
+    }
+
+    /**
+     * The state of a group, and tables of its replicas, its moves and the shards that do not run.
+     *
+     * @param withValues false for a group of an overview, which has none
+     */
+    public static String text(Group group, boolean withValues) {
+        var text = new StringBuilder("group     %s\nshards    %s\nstate     %s\n\n"
+                .formatted(Printable.line(group.getName()), group.getShards(), summary(group)));
+        text.append(replicas(group, withValues));
+        if (group.getExceptionsCount() > 0) {
+            Table exceptions = new Table("state", "shards", "reason");
+            group.getExceptionsList()
+                    .forEach(set -> exceptions.row(state(set), ranges(set.getShardsList()), reason(set)));
+            text.append('\n').append(exceptions);
+        }
+        List<Move> moves = moves(group);
+        if (!moves.isEmpty()) {
+            Table table = new Table("from", "to", "shards");
+            moves.forEach(move -> table.row(move.from == null ? "" : name(move.from), name(move.to),
+                    ranges(move.shards)));
+            text.append('\n').append(table);
+        }
+        String notes = group.getReplicasList().stream()
+                .flatMap(replica -> notes(group, replica).stream()
+                        .map(note -> Printable.line(name(replica) + ": " + note) + "\n"))
+                .collect(joining());
+        return text + (notes.isEmpty() ? "" : "\n" + notes);
+    }
+
+    private static Table replicas(Group group, boolean withValues) {
+        List<String> columns = new ArrayList<>(List.of("replica", "state", "holds", "max", "shards"));
+        if (withValues) {
+            columns.add(columns.size() - 1, "value");
+        }
+        Table table = new Table(columns.toArray(String[]::new));
+        for (GroupReplica replica : group.getReplicasList()) {
+            List<Object> cells = new ArrayList<>(List.of(name(replica), state(replica),
+                    replica.getShardsCount(), replica.getMaxShards() == 0 ? "" : replica.getMaxShards()));
+            if (withValues) {
+                cells.add(Values.text(replica.getValue()));
+            }
+            cells.add(ranges(replica.getShardsList()));
+            table.row(cells.toArray());
+        }
+        return table;
+    }
+
+    private static List<String> notes(Group group, GroupReplica replica) {
+        List<String> notes = new ArrayList<>();
+        if (!isInForce(group, replica)) {
+            notes.add("it wants %s shards, and gets none while %s are in force; %s".formatted(
+                    replica.getShardCount(), group.getShards(),
+                    replica.getShardsCount() > 0 || replica.getUsesShardCount()
+                            ? "the other replicas wait until its work has ended"
+                            : "the number of most replicas counts"));
+        }
+        if (replica.getStuckShardsCount() > 0) {
+            notes.add("the work of %s was asked to end, but continues"
+                    .formatted(shards(replica.getStuckShardsList())));
+        }
+        if (replica.getFailedShardsCount() > 0) {
+            notes.add("%s recently failed here; the last error: %s"
+                    .formatted(shards(replica.getFailedShardsList()), replica.getError()));
+        }
+        return notes;
+    }
+
+    private static String reason(ShardSet set) {
+        ShardState state = set.getState();
+        return switch (state) {
+            case SHARD_STATE_NO_CAPACITY -> "no owner: no replica can take more shards";
+            case SHARD_STATE_MOVING -> "the next owner waits until the work has ended";
+            case SHARD_STATE_STARTING -> "no owner: the replicas wait a few seconds for each other";
+            case SHARD_STATE_STUCK -> "the work ignores the signal for a move; end it, or restart its pod";
+            case SHARD_STATE_RESHARDING -> "no owner: work under another number of shards has not ended";
+            case SHARD_STATE_FAILING -> "the work has failed, and starts again after a pause";
+            case SHARD_STATE_UNCLAIMED ->
+                    "no owner, although a replica has room; if this lasts, read its log";
+            default -> "";
+        };
+    }
+
+    private static List<Move> moves(Group group) {
+        record Shard(int count, int number) {}
+        Map<Shard, GroupReplica> owners = new HashMap<>();
+        group.getReplicasList().forEach(replica -> replica.getShardsList()
+                .forEach(shard -> owners.put(new Shard(replica.getShardCount(), shard), replica)));
+        List<Move> moves = new ArrayList<>();
+        for (GroupReplica next : group.getReplicasList()) {
+            Map<String, Move> byOwner = new LinkedHashMap<>();
+            for (int shard : next.getAwaitedShardsList()) {
+                GroupReplica owner = owners.get(new Shard(next.getShardCount(), shard));
+                byOwner.computeIfAbsent(owner == null ? "" : owner.getId(),
+                        _ -> new Move(owner, next, new ArrayList<>())).shards.add(shard);
+            }
+            moves.addAll(byOwner.values());
+        }
+        return moves;
+    }
+
+    private static String shards(List<Integer> numbers) {
+        return (numbers.size() == 1 ? "shard " : "shards ") + ranges(numbers);
+    }
+
+    /** Ascending numbers, as in {@code 0-3,7}. */
+    private static String ranges(List<Integer> numbers) {
+        var text = new StringJoiner(",");
+        for (int first = 0, last = 0; last < numbers.size(); last++) {
+            if (last + 1 == numbers.size() || numbers.get(last + 1) != numbers.get(last) + 1) {
+                text.add(numbers.get(first) + (first == last ? "" : "-" + numbers.get(last)));
+                first = last + 1;
+            }
+        }
+        return text.toString();
+    }
+
+    /**
+     * A group with its replicas, its moves and the shards that do not run.
+     *
+     * @param withValues false for a group of an overview, which has none
+     */
+    public static Tree tree(Group group, boolean withValues) {
+        return new Tree()
+                .with("name", group.getName())
+                .with("shards", group.getShards())
+                .with("replicas", group.getReplicasList().stream()
+                        .map(replica -> tree(group, replica, withValues).fields()).toList())
+                .with("exceptions", group.getExceptionsList().stream().map(set -> new Tree()
+                        .with("state", state(set))
+                        .with("shards", set.getShardsList())
+                        .with("reason", reason(set)).fields()).toList())
+                .with("moves", moves(group).stream().map(move -> new Tree()
+                        .with("from", move.from == null ? null : name(move.from))
+                        .with("to", name(move.to))
+                        .with("shards", move.shards).fields()).toList());
+    }
+
+    private static Tree tree(Group group, GroupReplica replica, boolean withValues) {
+        Tree tree = new Tree().with("id", replica.getId()).with("identity", replica.getIdentity());
+        return (withValues ? Values.with(tree, replica.getValue()) : tree)
+                .with("state", state(replica))
+                .with("shards", replica.getShardsList())
+                .with("shardCount", replica.getShardCount())
+                .with("shardCountInForce", isInForce(group, replica))
+                .with("maxShards", replica.getMaxShards())
+                .with("awaitedShards", replica.getAwaitedShardsList())
+                .with("failedShards", replica.getFailedShardsList())
+                .with("error", replica.getError())
+                .with("stuckShards", replica.getStuckShardsList())
+                .with("joinRevision", replica.getJoinRevision());
+    }
+
+    private static String name(GroupReplica replica) {
+        return replica.getIdentity().isEmpty() ? replica.getId() : replica.getIdentity();
+    }
+
+    private static String state(GroupReplica replica) {
+        return Claims.word(replica.getState(), "REPLICA_STATE_");
+    }
+
+    private static String state(ShardSet set) {
+        return Claims.word(set.getState(), "SHARD_STATE_");
+    }
+}

@@ -1,0 +1,93 @@
+package dev.synod.cli.group;
+
+import dev.synod.admin.failure.CommandException;
+import dev.synod.cli.child.GuardedChild;
+import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.client.Shard;
+import dev.synod.client.ShardTask;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+
+/**
+ * Runs the command of the user for one shard.
+ *
+ * @param variables those that all shards have
+ */
+record ShardCommand(List<String> command, Map<String, String> variables, Duration ttl, ReleaseOnExit exit,
+        Consumer<String> notices) implements ShardTask {
+
+    /** A failure that the user has been notified of. The group shows its text. */
+    static final class Failed extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Failed(String error) {
+            super(error);
+        }
+
+        @Override
+        @SuppressWarnings("OverrideThrowableToString") // the name of this class means nothing to the user
+        public String toString() {
+            return String.valueOf(getMessage());
+        }
+    }
+
+    @Override
+    public void run(Shard shard) throws Failed {
+        if (exit.isAsked()) {
+            return;
+        }
+        Map<String, String> all = new HashMap<>(variables);
+        all.put("SYNOD_SHARD", Integer.toString(shard.number()));
+        all.put("SYNOD_LOCK_NAME", shard.lock());
+        all.put("SYNOD_FENCING_TOKEN", shard.fencingToken().toString());
+        notices.accept("%s starts, with the token %s".formatted(shard, shard.fencingToken()));
+        OptionalInt status;
+        try {
+            status = await(new GuardedChild(command, all, ttl, shard::guaranteedFor,
+                    notice -> notices.accept(shard + ": " + notice)).pollingRarely());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof InterruptedException) {
+                return; // this process was asked to end
+            }
+            throw failed(shard, String.valueOf(
+                    e.getCause() instanceof CommandException known ? known.getMessage() : e.getCause()));
+        }
+        if (exit.isAsked()) {
+            return; // a terminal or a supervisor may also have signalled the command
+        }
+        if (status.isEmpty()) {
+            notices.accept(shard.isMoving()
+                    ? shard + " moves to another replica, and its command has ended"
+                    : "%s was lost, and its command was stopped: %s".formatted(shard,
+                            GuardedChild.whyEnded(shard::ensureHeld)));
+        } else if (status.getAsInt() == 0) {
+            notices.accept("the command of %s has ended, and starts again after a pause".formatted(shard));
+        } else {
+            throw failed(shard, "exit status " + status.getAsInt());
+        }
+    }
+
+    /** The client signals a move or a loss with an interrupt, at which {@code run} would kill the child. */
+    private OptionalInt await(GuardedChild child) throws ExecutionException {
+        var status = new FutureTask<>(() -> child.run(exit));
+        Thread.ofPlatform().daemon().name("shard-command").start(status);
+        while (true) {
+            try {
+                return status.get();
+            } catch (InterruptedException signal) {
+                child.stop();
+            }
+        }
+    }
+
+    private Failed failed(Shard shard, String error) {
+        notices.accept("%s has failed, and starts again after a pause: %s".formatted(shard, error));
+        return new Failed(error);
+    }
+}
