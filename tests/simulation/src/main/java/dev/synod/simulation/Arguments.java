@@ -46,7 +46,8 @@ final class Arguments {
               --subject WHAT       register (only the consensus core), coordination (the whole member),
                                    agents (agents in front of members), slowness (slow disks and
                                    starved members), minority (members that stay bad), reach (DNS and
-                                   links of agents fail) or jobs (HTTP jobs). By default, the seed decides
+                                   links of agents fail), jobs (HTTP jobs), groups (a group under all
+                                   faults) or balance (the moves of shards). By default, the seed decides
               --from X             first seed of a batch (default: random, with --mutants 1)
               --knobs 'K=V ...'    use these parameters instead of those of the seed
               --faults FILE        with --seed: use the faults in FILE, one per line, instead of random ones
@@ -170,8 +171,8 @@ final class Arguments {
         SubjectKind kind = SubjectKind.named(text);
         if (kind == null) {
             throw new TypeConversionException(
-                    "it is '%s'; use register, coordination, agents, slowness, minority, reach or jobs"
-                            .formatted(text));
+                    "it is '%s'; use one of %s"
+                            .formatted(text, SubjectKind.ALL.stream().map(SubjectKind::text).toList()));
         }
         return kind;
     }

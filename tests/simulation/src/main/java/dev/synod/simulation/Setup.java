@@ -17,13 +17,17 @@ import org.jspecify.annotations.Nullable;
  */
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
-     * The subject of a seed: by default the whole member for odd seeds, agents for every fourth even one,
-     * slowness, a bad minority, reach and jobs for every eighth each, and the core for the others.
+     * The subject of a seed. Of the odd seeds, groups and balance have every sixteenth each, and the whole
+     * member the others. Of the even ones, agents have every fourth, slowness, a bad minority, reach and jobs
+     * every eighth each, and the core the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
         if (told != null) {
             return told;
+        }
+        if ((seed & 15) == 15) {
+            return (seed & 16) == 0 ? SubjectKind.GROUPS : SubjectKind.BALANCE;
         }
         if ((seed & 1) == 1) {
             return SubjectKind.COORDINATION;

@@ -28,7 +28,11 @@ enum SubjectKind {
     /** Applications and agents, whose ways to a working cluster fail. */
     REACH,
     /** Agents that run an HTTP job. */
-    JOBS;
+    JOBS,
+    /** The replicas of a group, under all faults. */
+    GROUPS,
+    /** The replicas of a group, with one change or fault at a time. */
+    BALANCE;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -53,6 +57,8 @@ enum SubjectKind {
             case MINORITY -> new AgentsSubject(Theme.MINORITY);
             case REACH -> new AgentsSubject(Theme.REACH);
             case JOBS -> new AgentsSubject(Theme.JOBS);
+            case GROUPS -> new AgentsSubject(Theme.GROUPS);
+            case BALANCE -> new AgentsSubject(Theme.BALANCE);
         };
     }
 
@@ -60,7 +66,8 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH, JOBS -> CoordinationText.of(request);
+            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH, JOBS, GROUPS, BALANCE ->
+                    CoordinationText.of(request);
         };
     }
 }

@@ -181,6 +181,7 @@ final class AgentLinks {
                     events.accept(new AgentEvent.GenerationRead(f.id(), f.generation()));
                 }
                 case Frame.Answer f -> events.accept(new AgentEvent.Answered(f.id(), f, f.isGrant()));
+                case Frame.View f -> events.accept(new AgentEvent.Answered(f.id(), f, false));
                 case Frame.End f -> ended(f);
                 case Frame.Closed f -> close();
                 default -> throw new IllegalArgumentException("an agent received " + frame);

@@ -33,7 +33,7 @@ final class AgentProcess implements Sidecar {
     private static final Frame.End FAILED = new Frame.End(0, Ending.FAILED, false);
 
     /** A stream or a call of an application, with the id that it has on its connection. */
-    private record Served(Client client, long id, Frame.@Nullable Call call) {}
+    private record Served(Client client, long id, Frame.@Nullable Forwarded call) {}
 
     private final Pods pods;
     private final Pod pod;
@@ -91,8 +91,8 @@ final class AgentProcess implements Sidecar {
             case AgentEffect.AttachSession e ->
                     links.begin(e.request(), new Frame.Attach(e.request(), e.session(), e.secret(), 0));
             case AgentEffect.Forward e -> {
-                Frame.Call call = Objects.requireNonNull(Objects.requireNonNull(served.get(e.call())).call());
-                links.begin(e.request(), new Frame.Call(e.request(), call.command(), call.waitNanos()));
+                Served forwarded = Objects.requireNonNull(served.get(e.call()));
+                links.begin(e.request(), Objects.requireNonNull(forwarded.call).withId(e.request()));
             }
             case AgentEffect.SendHeartbeat e ->
                     links.send(e.request(), new Frame.Heartbeat(e.request(), e.sequence()));
@@ -105,6 +105,10 @@ final class AgentProcess implements Sidecar {
                     tell(Objects.requireNonNull(served.get(e.stream())), e.message());
             case AgentEffect.RefuseStream e -> end(e.stream(), (Frame.End) e.status(), false);
             case AgentEffect.FailStream e -> end(e.stream(), FAILED, false);
+            case AgentEffect.Answer(long call, Frame.View shown) -> {
+                Served watch = Objects.requireNonNull(served.get(call));
+                watch.client.socket.send(new Frame.View(watch.id, shown.view()));
+            }
             case AgentEffect.Answer e ->
                     answer(Objects.requireNonNull(served.get(e.call())), (Frame.Answer) e.answer());
             case AgentEffect.EndCall e -> {
@@ -129,7 +133,7 @@ final class AgentProcess implements Sidecar {
         };
     }
 
-    private static boolean isResumable(Frame.Call call) {
+    private static boolean isResumable(Frame.Forwarded call) {
         return call.waitNanos() == Claim.UNLIMITED;
     }
 
@@ -192,6 +196,8 @@ final class AgentProcess implements Sidecar {
                                 ? Repetition.REMEMBERED
                                 : Repetition.HARMFUL,
                         claimant(f.command()), Long.MAX_VALUE, isResumable(f)));
+                case Frame.WatchGroup f -> happened(
+                        new AgentEvent.Called(serve(f.id(), f), Repetition.READS, 0, Long.MAX_VALUE, true));
                 case Frame.Goodbye f -> leave(f.id(), true);
                 case Frame.Cancel f -> leave(f.id(), false);
                 case Frame.Closed f -> List.copyOf(numbers.keySet())
@@ -200,7 +206,7 @@ final class AgentProcess implements Sidecar {
             }
         }
 
-        long serve(long id, Frame.@Nullable Call call) {
+        long serve(long id, Frame.@Nullable Forwarded call) {
             numbers.put(id, ++lastNumber);
             served.put(lastNumber, new Served(this, id, call));
             return lastNumber;

@@ -33,6 +33,7 @@ public final class AgentsSubject implements Subject {
     private final PromiseOracle promises = new PromiseOracle(consensus.chosen());
     private final Theme theme;
     private @Nullable Pods pods;
+    private @Nullable GroupPods group;
 
     public AgentsSubject(Theme theme) {
         this.theme = theme;
@@ -41,16 +42,20 @@ public final class AgentsSubject implements Subject {
     /** Clocks stay within the tolerance, and times are short, so that many sessions end in a run. */
     @Override
     public Knobs draw(long seed) {
-        if (theme != Theme.ALL_FAULTS) {
+        if (!theme.hasAllFaults()) {
             Knobs calm = new SlownessSubject().draw(seed).with("""
                     slowEpisodes=0 lastingFaults=1 safety=70s clients=1 offered=2 clientTimeout=5s podFaults=0
                     waiting=4096 failpoints=0 windowEntries=32""");
             calm = theme == Theme.REACH ? calm.with("lastingFaults=0 safety=130s offered=1 members=3") : calm;
-            if (theme == Theme.JOBS) {
+            if (theme == Theme.JOBS || theme == Theme.BALANCE) {
                 // Frequent snapshots of a full state in small chunks would take most of the time.
                 calm = calm.with("""
                         lastingFaults=0 safety=400s offered=1 members=3 snapshotEvery=300 chunkBytes=65536
-                        frameBytes=1048576""").with(Knob.STATE_BYTES, JobAdministrator.STATE_BYTES);
+                        frameBytes=1048576""").with(Knob.STATE_BYTES, StateFiller.STATE_BYTES);
+            }
+            if (theme == Theme.BALANCE) {
+                // The heartbeats between members would take most of the time, and do not concern a group.
+                return calm.with(Knob.MEMBERS, new SeededRandom(seed).child("alone").chance(0.8) ? 1 : 3);
             }
             return calm.with(Knob.MEMBERS, Math.clamp(calm.get(Knob.MEMBERS), 3, 5));
         }
@@ -61,6 +66,11 @@ public final class AgentsSubject implements Subject {
         knobs = atMost(knobs, Knob.GRACE, 500);
         knobs = atMost(knobs, Knob.ELECTION_TIMEOUT, 1_000);
         knobs = atMost(knobs, Knob.HEARTBEAT, 200);
+        if (theme == Theme.GROUPS) {
+            // Many replicas must live long enough to take shards from others.
+            knobs = knobs.with(Knob.POD_FAULTS, knobs.get(Knob.POD_FAULTS) / 3)
+                    .with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
+        }
         return atMost(knobs, Knob.DELAY, 20);
     }
 
@@ -72,11 +82,24 @@ public final class AgentsSubject implements Subject {
     public void begin(Outside outside) {
         pods = new Pods(outside, promises, theme);
         pods.begin();
+        if (theme.hasGroup()) {
+            group = new GroupPods(pods, promises);
+        }
+        if (group != null && theme == Theme.GROUPS) {
+            new GroupFaults(pods, group).begin();
+        } else if (group != null) {
+            new GroupEpisodes(pods, group, promises).begin();
+        }
     }
 
     @Override
     public @Nullable String unfinished() {
-        return promises.remainingGrant();
+        return group == null ? promises.remainingGrant() : group.unfinished();
+    }
+
+    @Override
+    public long finishNanos() {
+        return theme.hasGroup() ? GroupPods.FINISH_NANOS : 0;
     }
 
     @Override
@@ -110,6 +133,9 @@ public final class AgentsSubject implements Subject {
         }
         if (theme == Theme.JOBS) {
             return HttpFaults.effects();
+        }
+        if (theme.hasGroup()) {
+            return theme == Theme.GROUPS ? GroupFaults.effects() : GroupEpisodes.effects();
         }
         if (theme == Theme.MINORITY) {
             return MinorityOracle.EFFECTS;

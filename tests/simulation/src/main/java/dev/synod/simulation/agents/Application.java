@@ -53,8 +53,8 @@ final class Application implements ClaimSession {
     private final List<Worker> workers = new ArrayList<>();
     /** The receivers of the open calls. */
     private final TreeMap<Long, Consumer<Frame>> calls = new TreeMap<>();
-    /** The agent that has this session for its HTTP job, and for nothing else. */
-    private final @Nullable HttpAgent owner;
+    /** An application with an owner has no workers, and writes no values. */
+    private final @Nullable SessionOwner owner;
     private @Nullable JobClient job;
     private @Nullable Socket socket;
     private long lastId;
@@ -64,7 +64,7 @@ final class Application implements ClaimSession {
     private long guaranteedUntilNanos;
     private boolean isDenied;
 
-    Application(Pods pods, Pod pod, PromiseOracle oracle, @Nullable HttpAgent owner) {
+    Application(Pods pods, Pod pod, PromiseOracle oracle, @Nullable SessionOwner owner) {
         this.owner = owner;
         this.pods = pods;
         this.pod = pod;
@@ -121,6 +121,15 @@ final class Application implements ClaimSession {
         send(new Frame.Goodbye(stream));
     }
 
+    /** Gives up the session, or learns that it has ended. */
+    void end() {
+        if (owner != null) {
+            owner.sessionEnded();
+        } else {
+            pods.replace(this);
+        }
+    }
+
     private void send(Frame frame) {
         if (socket != null) {
             socket.send(frame);
@@ -135,7 +144,7 @@ final class Application implements ClaimSession {
         if (socket != null) {
             previous.add(socket);
         }
-        Socket next = pods.connect(pod, owner == null ? pods.anySidecar() : owner.process(), direct);
+        Socket next = pods.connect(pod, owner == null ? pods.anySidecar() : owner.sidecar(), direct);
         next.receiveBy(frame -> {
             if (socket == next) {
                 receive(frame);
@@ -178,6 +187,7 @@ final class Application implements ClaimSession {
             case Frame.Message f when f.id() == stream -> hear(f.message());
             case Frame.End f when f.id() == stream -> streamEnded(f.ending() == Ending.SESSION_GONE);
             case Frame.Answer f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
+            case Frame.View f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
             case Frame.End f when calls.containsKey(f.id()) -> calls.remove(f.id()).accept(f);
             default -> {} // the next beat notices a closed connection
         }
@@ -194,6 +204,7 @@ final class Application implements ClaimSession {
                 heartbeat();
             }
             case SessionMessage.HeartbeatReply m -> guaranteed(m.sequence(), m.guaranteedNanos());
+            case SessionMessage.ClaimLost(Frame.Loss loss) when owner != null -> owner.noticed(loss);
             case SessionMessage.ClaimLost(Frame.Loss loss) -> workers.forEach(worker -> worker.noticed(loss));
             case SessionMessage.StateChange m when m.isLast() ->
                     streamEnded(m.status() == SessionStatus.EXPIRED);
@@ -203,6 +214,9 @@ final class Application implements ClaimSession {
             workers.forEach(Worker::reattached);
             if (job != null) {
                 job.reattached();
+            }
+            if (owner != null) {
+                owner.attached();
             }
         }
     }
@@ -219,10 +233,8 @@ final class Application implements ClaimSession {
     private void streamEnded(boolean sessionGone) {
         stream = 0;
         attached = false;
-        if (sessionGone && owner != null) {
-            owner.stream().fail("SESSION_NOT_FOUND");
-        } else if (sessionGone) {
-            pods.replace(this);
+        if (sessionGone) {
+            end();
         }
     }
 
@@ -230,16 +242,36 @@ final class Application implements ClaimSession {
 
     /** Sends a call, and returns an action that cancels it. A call that does not wait has a time limit. */
     Runnable call(Command command, long waitNanos, Consumer<Frame> receiver) {
+        return call(new Frame.Call(0, command, waitNanos), receiver);
+    }
+
+    /** The same for any request. It gets its id here. */
+    Runnable call(Frame.Forwarded request, Consumer<Frame> receiver) {
         long id = ++lastId;
         calls.put(id, receiver);
-        send(new Frame.Call(id, command, waitNanos));
-        if (waitNanos == 0) {
+        send(request.withId(id));
+        if (request.waitNanos() == 0) {
             pod.after(CALL_NANOS_MAX, () -> fail(id));
         }
         return () -> {
             calls.remove(id);
             send(new Frame.Cancel(id));
         };
+    }
+
+    /** Sends a commit. Like a unary call, it has one result, at its end. */
+    Runnable commit(Command.Commit command, long waitNanos, Consumer<Reply.Committed> answered,
+            Consumer<CallError> failed) {
+        Reply.Committed[] reply = new Reply.Committed[1];
+        return call(command, waitNanos, frame -> {
+            if (frame instanceof Frame.Answer(long _, Reply.Committed committed, boolean _)) {
+                reply[0] = committed;
+            } else if (frame instanceof Frame.End end && reply[0] == null) {
+                failed.accept(end.error());
+            } else if (frame instanceof Frame.End) {
+                answered.accept(reply[0]);
+            }
+        });
     }
 
     private void fail(long call) {
@@ -250,7 +282,7 @@ final class Application implements ClaimSession {
     }
 
     private void work() {
-        if (pods.outside().isHealed()) {
+        if (pods.outside().isHealed() && !pods.theme().hasGroup()) {
             return;
         }
         if (socket == null || !socket.isOpen() || session != 0 && !attached) {
@@ -278,7 +310,6 @@ final class Application implements ClaimSession {
             session = opened.session();
             attach();
             if (owner != null) {
-                job = owner.stream();
                 return;
             }
             for (Domain domain : List.of(Domain.LOCK, Domain.LOCK, Domain.ELECTION)) {
@@ -339,13 +370,18 @@ final class Application implements ClaimSession {
         return reliesForNanos() > 0;
     }
 
+    /** Whether a call has learned of the end of the session before its stream. */
+    static boolean isOver(CallError error) {
+        return error.reason().equals("SESSION_EXPIRED") || error.reason().equals("SESSION_NOT_FOUND");
+    }
+
     @Override
     public void giveUp(CallError refusal) {
-        if (!isDenied) {
+        if (!isDenied && !isOver(refusal)) {
             throw new IllegalStateException(pod + " has its rights, but gives up after " + refusal);
         }
         pods.count(GIVES_UP);
-        pod.after(0, () -> pods.replace(this));
+        pod.after(0, this::end);
     }
 
     @Override

@@ -6,6 +6,8 @@ import dev.synod.agent.Roster;
 import dev.synod.agent.SessionMessage;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
+import dev.synod.claim.Claim;
+import dev.synod.group.GroupView;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 
@@ -35,8 +37,33 @@ sealed interface Frame {
 
     record ReadGeneration(long id, long session) implements Frame {}
 
+    /** A request that an agent passes on to its member. */
+    sealed interface Forwarded extends Frame {
+        /** How long it may wait for other clients. */
+        long waitNanos();
+
+        Forwarded withId(long id);
+    }
+
     /** A command. An acquire waits {@code waitNanos} for other clients. */
-    record Call(long id, Command command, long waitNanos) implements Frame {}
+    record Call(long id, Command command, long waitNanos) implements Forwarded {
+        @Override
+        public Call withId(long other) {
+            return new Call(other, command, waitNanos);
+        }
+    }
+
+    record WatchGroup(long id, String name) implements Forwarded {
+        @Override
+        public long waitNanos() {
+            return Claim.UNLIMITED;
+        }
+
+        @Override
+        public WatchGroup withId(long other) {
+            return new WatchGroup(other, name);
+        }
+    }
 
     record Cancel(long id) implements Frame {}
 
@@ -47,12 +74,15 @@ sealed interface Frame {
     record Message(long id, SessionMessage message) implements Frame {}
 
     /** The content of {@link SessionMessage.ClaimLost}. */
-    record Loss(String owner, long token) implements Opaque {}
+    record Loss(String name, String owner, long token) implements Opaque {}
 
     record Generation(long id, long generation) implements Frame {}
 
     /** A response, or a message of a campaign, in which {@link Reply.Done} means deposed. */
     record Answer(long id, Reply reply, boolean isGrant) implements Frame, Opaque {}
+
+    /** A message of the watch of a group. */
+    record View(long id, GroupView view) implements Frame, Opaque {}
 
     /** The end of a call or a stream. The error has no meaning if it was completed. */
     record End(long id, Ending ending, CallError error) implements Frame, Opaque {

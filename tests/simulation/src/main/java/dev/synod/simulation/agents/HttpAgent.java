@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An agent with the production {@link HttpRunner}, and the server of its pod. The handlers of that server
  * ignore a closed connection. Some are slow, crash, or never answer.
  */
-final class HttpAgent implements RunnerHost {
+final class HttpAgent implements RunnerHost, SessionOwner {
     private static final long MILLISECOND_NANOS = 1_000_000;
 
     private final Pods pods;
@@ -84,6 +84,26 @@ final class HttpAgent implements RunnerHost {
     private void tick() {
         stream().ping();
         pod.after(runner.tick(), this::tick);
+    }
+
+    @Override
+    public Sidecar sidecar() {
+        return process;
+    }
+
+    @Override
+    public void attached() {
+        stream().reattached();
+    }
+
+    @Override
+    public void noticed(Frame.Loss loss) {
+        // nobody breaks the lock of the job
+    }
+
+    @Override
+    public void sessionEnded() {
+        stream().fail("SESSION_NOT_FOUND");
     }
 
     @Override

@@ -45,6 +45,7 @@ final class HttpFaults {
     private final HttpOracle oracle;
     private final List<HttpAgent> agents = new ArrayList<>();
     private final JobAdministrator administrator;
+    private final StateFiller filler;
     private boolean isCalm = true;
     private boolean isFilling;
     private long prunesFromNanos;
@@ -63,6 +64,7 @@ final class HttpFaults {
         }
         this.oracle = new HttpOracle(job);
         this.administrator = new JobAdministrator(pods, promises);
+        this.filler = new StateFiller(pods, promises, administrator.pod(), 16, 25);
     }
 
     /** The names under which the episodes and the commands of people are counted. */
@@ -77,16 +79,16 @@ final class HttpFaults {
             agents.add(new HttpAgent(pods, job, promises, oracle));
         }
         agents.getFirst().role = Role.LEADER;
-        after(15_000, this::strike);
-        after(1_000, this::watch);
+        pods.after(15_000, this::strike);
+        pods.after(1_000, this::watch);
     }
 
     private void watch() {
-        after(1_000, this::watch);
+        pods.after(1_000, this::watch);
         if (isFilling && !pods.outside().isHealed()) {
-            administrator.fill();
+            filler.fill();
         } else {
-            administrator.clear();
+            filler.clear();
         }
         if (pods.outside().isHealed()) {
             return;
@@ -160,8 +162,8 @@ final class HttpFaults {
             }
             case POD_STOPS -> {
                 agent.stage = RunnerHost.Stage.FINISHING;
-                after(millis / 6, () -> agent.stage = RunnerHost.Stage.OUT_OF_TIME);
-                after(millis / 4, () -> agent.stage = RunnerHost.Stage.ENDING);
+                pods.after(millis / 6, () -> agent.stage = RunnerHost.Stage.OUT_OF_TIME);
+                pods.after(millis / 4, () -> agent.stage = RunnerHost.Stage.ENDING);
                 endAfter(millis / 3, () -> restart(agent));
             }
             case AGENT_RESTARTS -> endAfter(0, () -> restart(agent));
@@ -202,7 +204,7 @@ final class HttpFaults {
     /** A new standby refuses a run too, after the leader. */
     private void failChecks(HttpAgent leader) {
         leader.isReady = false;
-        after(12_000, () -> {
+        pods.after(12_000, () -> {
             boolean isChecked = job.needsLeader() && agents.size() > 1
                     && agents.stream().noneMatch(HttpAgent::hasRequest);
             if (isChecked) {
@@ -219,14 +221,10 @@ final class HttpFaults {
     }
 
     private void endAfter(long millis, Runnable last) {
-        after(millis, () -> {
+        pods.after(millis, () -> {
             last.run();
             isCalm = true;
-            after(pods.random().between(10_000, 25_000), this::strike);
+            pods.after(pods.random().between(10_000, 25_000), this::strike);
         });
-    }
-
-    private void after(long millis, Runnable step) {
-        pods.outside().at(pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS, step);
     }
 }

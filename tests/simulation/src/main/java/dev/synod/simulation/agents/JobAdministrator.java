@@ -17,32 +17,28 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The people beside the pods of {@link Theme#JOBS}. One prunes the job and repeats its past times, and others
- * fill the state. They read the chosen log, and send their commands to any member without a session.
+ * The person beside the pods of {@link Theme#JOBS}, who prunes the job and repeats its past times. The model
+ * reads the chosen log, and sends its commands to any member without a session.
  */
 final class JobAdministrator {
     static final String PRUNES = "job is pruned";
     static final String REPEATS = "past time is triggered";
-    static final long STATE_BYTES = 256 << 10;
 
     /** Much less than an episode takes. */
     private static final long IDLE_SECONDS = 15;
-    private static final int NAMESPACES = 16;
-    private static final int VALUES_IN_A_SECOND = 16;
-    private static final int VALUE_BYTES = 1_200;
-    private static final KeyRange OF_TEAM = KeyRange.prefix("team/value-");
-    private static final KeyRange OF_OTHERS = KeyRange.prefix("other-");
 
     private final Pods pods;
     private final PromiseOracle promises;
     private final Pod pod;
-    private int valuesOfTeam;
-    private int values;
 
     JobAdministrator(Pods pods, PromiseOracle promises) {
         this.pods = pods;
         this.promises = promises;
         this.pod = pods.newPod("administrator");
+    }
+
+    Pod pod() {
+        return pod;
     }
 
     /** As {@code PruneJobs} does at a member. */
@@ -77,28 +73,6 @@ final class JobAdministrator {
         }
     }
 
-    /** Adds values: first for the team of the job, which may exceed its share, and then for others. */
-    void fill() {
-        valuesOfTeam = values == 0 ? pods.random().below(25) : valuesOfTeam;
-        for (int i = 0; i < VALUES_IN_A_SECOND; i++, values++) {
-            String prefix = values < valuesOfTeam
-                    ? OF_TEAM.from()
-                    : OF_OTHERS.from() + values % NAMESPACES + "/";
-            send(Command.Commit.of(Request.NONE,
-                    new Operation.Put(prefix + values, Bytes.of(new byte[VALUE_BYTES]))));
-        }
-    }
-
-    /** Deletes those values, if there are any. */
-    void clear() {
-        values = 0;
-        for (KeyRange keys : List.of(OF_TEAM, OF_OTHERS)) {
-            if (!state().firstValues(keys, 1, 0).isEmpty()) {
-                send(Command.Commit.of(Request.NONE, new Operation.Delete(keys)));
-            }
-        }
-    }
-
     private StateMachine state() {
         return promises.state();
     }
@@ -119,15 +93,7 @@ final class JobAdministrator {
     private void change(KeyValue value, Operation operation) {
         var unchanged = new Compare.OfNumber(JobOracle.KEY, Compare.Target.MOD_REVISION,
                 Compare.Relation.EQUAL, value.modRevision());
-        send(new Command.Commit(Request.NONE, List.of(unchanged), List.of(operation), List.of(), List.of()));
-    }
-
-    private void send(Command command) {
-        Sidecar member = pods.anyMember();
-        if (member != null) {
-            Socket socket = pods.connect(pod, member, true);
-            socket.receiveBy(frame -> socket.close());
-            socket.send(new Frame.Call(1, command, 0));
-        }
+        pods.send(pod, new Command.Commit(Request.NONE, List.of(unchanged), List.of(operation), List.of(),
+                List.of()));
     }
 }

@@ -98,21 +98,10 @@ abstract class JobClient implements JobOwner {
                 List.of(), fences);
     }
 
-    /** Like a unary call, it has one result, at its end. */
     private Runnable commit(Command.Commit command, Consumer<Reply.Committed> answered,
             Consumer<CallError> failed) {
-        Reply.Committed[] reply = new Reply.Committed[1];
         // As in a sidecar, only the member limits the time of a read.
-        long waitNanos = isRead(command) ? Claim.UNLIMITED : 0;
-        return application.call(command, waitNanos, frame -> {
-            if (frame instanceof Frame.Answer(long _, Reply.Committed committed, boolean _)) {
-                reply[0] = committed;
-            } else if (frame instanceof Frame.End end && reply[0] == null) {
-                failed.accept(end.error());
-            } else if (frame instanceof Frame.End) {
-                answered.accept(reply[0]);
-            }
-        });
+        return application.commit(command, isRead(command) ? Claim.UNLIMITED : 0, answered, failed);
     }
 
     long trueMillis() {

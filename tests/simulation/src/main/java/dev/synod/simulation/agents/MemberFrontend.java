@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
 import dev.synod.claim.CallError;
+import dev.synod.group.GroupReader;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
@@ -12,6 +13,7 @@ import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.member.MemberEvent;
 import dev.synod.member.SessionStatus;
+import dev.synod.member.WatchTarget;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.simulation.coordination.CoordinationMember;
 import dev.synod.simulation.coordination.Frontend;
@@ -39,6 +41,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     private final TreeMap<Long, Consumer<Answer>> asked = new TreeMap<>();
     private final TreeMap<Long, Stream> bySession = new TreeMap<>();
     private final TreeMap<Long, Consumer<ClaimNotice>> campaigns = new TreeMap<>();
+    private final TreeMap<Long, Consumer<WatchNotice>> watches = new TreeMap<>();
     private final QuietClients quiet;
     private final AgentPort port;
     private int index = -1;
@@ -109,7 +112,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 && status.attachGeneration() == stream.generation) {
             stream.changed(status.status());
         } else if (stream != null && notice instanceof SessionNotice.ClaimLost lost) {
-            stream.say(new SessionMessage.ClaimLost(new Frame.Loss(lost.owner(), lost.token())));
+            stream.say(new SessionMessage.ClaimLost(new Frame.Loss(lost.name(), lost.owner(), lost.token())));
         }
     }
 
@@ -120,7 +123,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
 
     @Override
     public void heard(WatchNotice notice) {
-        quiet.heard(notice);
+        watches.getOrDefault(notice.id(), quiet::heard).accept(notice);
     }
 
     @Override
@@ -196,7 +199,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         final Socket socket;
         final boolean direct;
         final TreeMap<Long, Stream> streams = new TreeMap<>();
-        /** The open calls that ask for a grant, with the events that cancel them. */
+        /** The open watches and requests for grants, with the events that cancel them. */
         final TreeMap<Long, MemberEvent> claims = new TreeMap<>();
 
         Client(Socket socket, boolean direct) {
@@ -217,6 +220,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                         answer -> read(f, answer));
                 case Frame.Call f when JobClient.isRead(f.command()) -> callAfterRead(f);
                 case Frame.Call f -> call(f);
+                case Frame.WatchGroup f -> watch(f);
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {
                     List.copyOf(streams.values())
@@ -251,6 +255,26 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
             socket.send(session == null
                     ? new Frame.End(read.id(), Ending.SESSION_GONE, false)
                     : new Frame.Generation(read.id(), session.attachGeneration()));
+        }
+
+        void watch(Frame.WatchGroup request) {
+            if (process.member() == null) {
+                socket.send(new Frame.End(request.id(), Ending.FAILED, false));
+                return;
+            }
+            long id = process.newId();
+            claims.put(request.id(), new MemberEvent.Cancel(id));
+            watches.put(id, notice -> show(request, notice));
+            process.happened(new MemberEvent.Watch(id, new WatchTarget.OfGroup(request.name())));
+        }
+
+        void show(Frame.WatchGroup request, WatchNotice notice) {
+            if (notice instanceof WatchNotice.Ended ended) {
+                claims.remove(request.id());
+                socket.send(error(request.id(), new Answer.Failed(ended.reason(), false, null, 0)));
+            } else if (!(notice instanceof WatchNotice.Bookmark)) {
+                socket.send(new Frame.View(request.id(), GroupReader.read(member().state(), request.name())));
+            }
         }
 
         void callAfterRead(Frame.Call call) {

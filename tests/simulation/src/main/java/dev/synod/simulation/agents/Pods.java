@@ -4,6 +4,7 @@ import dev.synod.bytes.SeededRandom;
 import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.Outside;
+import dev.synod.state.Command;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -74,7 +75,7 @@ final class Pods {
         for (int i = 0; i < (theme == Theme.REACH ? 3 : 1) * AGENTS; i++) {
             startAgent();
         }
-        for (int i = 0; i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
+        for (int i = 0; !theme.hasGroup() && i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
             startApplication();
         }
         planFault();
@@ -89,7 +90,7 @@ final class Pods {
 
     private void updateAddresses() {
         addresses.update();
-        outside.at(outside.facts().nowNanos() + 50 * MILLISECOND_NANOS, this::updateAddresses);
+        after(theme == Theme.BALANCE ? 500 : 50, this::updateAddresses); // those runs are long
     }
 
     private void tickQuietClients() {
@@ -221,6 +222,25 @@ final class Pods {
         return socket;
     }
 
+    /** Sends a command to any member, without a session, and ignores the answer. */
+    void send(Pod client, Command command) {
+        Sidecar member = anyMember();
+        if (member != null) {
+            Socket socket = connect(client, member, true);
+            socket.receiveBy(frame -> socket.close());
+            socket.send(new Frame.Call(1, command, 0));
+        }
+    }
+
+    /** Runs a step of the model after this true time. */
+    void after(long millis, Runnable step) {
+        outside.at(outside.facts().nowNanos() + millis * MILLISECOND_NANOS, step);
+    }
+
+    long nowMillis() {
+        return outside.facts().nowNanos() / MILLISECOND_NANOS;
+    }
+
     <T> T any(List<T> list) {
         return list.get(random().below(list.size()));
     }
@@ -231,7 +251,7 @@ final class Pods {
         long rate = knobs().get(Knob.POD_FAULTS);
         if (rate > 0) {
             outside.at(outside.facts().nowNanos() + random().below(2 * RATE_NANOS / rate + 1), () -> {
-                if (!sockets.isEmpty() && !outside.isHealed()) {
+                if (!sockets.isEmpty() && !applications.isEmpty() && !outside.isHealed()) {
                     strike(any(List.of(PodFault.values())));
                 }
                 planFault();
@@ -266,10 +286,10 @@ final class Pods {
             }
             case AGENT_ABANDONED -> abandon(agent.host());
             case APPLICATION_PAUSED -> application.pod().pause(nanos);
-            case APPLICATION_KILLED -> replace(application);
+            case APPLICATION_KILLED -> application.end();
             case APPLICATION_LEAVES -> {
                 application.sayGoodbye();
-                replace(application);
+                application.end();
             }
             case APPLICATION_DENIED -> application.deny();
             case APPLICATION_TRIES_ANOTHER -> application.pod().after(0, application::move);

@@ -23,7 +23,7 @@ final class ReachFaults {
     }
 
     void begin() {
-        after(FIRST_MILLIS, () -> {
+        pods.after(FIRST_MILLIS, () -> {
             pods.addresses().degrade(pods.any(List.of(0.3, 0.5, 1.0)), pods.random().chance(0.5));
             strike();
         });
@@ -53,15 +53,15 @@ final class ReachFaults {
         };
         episodes++;
         calmFromNanos = pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS;
-        after(millis + pods.random().between(1_000, 3_000), this::strike);
+        pods.after(millis + pods.random().between(1_000, 3_000), this::strike);
     }
 
     /** One agent also loses its connection later, and may try the address of that node. */
     private long failNode(AgentProcess agent) {
         MemberFrontend member = pods.any(pods.addresses().running());
         remove(member, false);
-        after(8_000, () -> pods.cutAll(agent.host(), true));
-        after(10_000, () -> member.port().moveTo(pods.addresses().unused()));
+        pods.after(8_000, () -> pods.cutAll(agent.host(), true));
+        pods.after(10_000, () -> member.port().moveTo(pods.addresses().unused()));
         return 10_000;
     }
 
@@ -72,9 +72,9 @@ final class ReachFaults {
         for (MemberFrontend member : pods.addresses().running()) {
             String next = pods.random().chance(0.3) ? free : pods.addresses().unused();
             free = member.port().address();
-            after(millis, member.port()::drain);
-            after(millis + 1_500, () -> remove(member, true));
-            after(millis + 2_500, () -> member.port().moveTo(next));
+            pods.after(millis, member.port()::drain);
+            pods.after(millis + 1_500, () -> remove(member, true));
+            pods.after(millis + 2_500, () -> member.port().moveTo(next));
             millis += 2_600;
         }
         return millis;
@@ -91,11 +91,7 @@ final class ReachFaults {
             return 10_000;
         }
         links.cutOff(true);
-        after(25_000, () -> links.cutOff(false));
+        pods.after(25_000, () -> links.cutOff(false));
         return 37_000; // its last attempts must time out
-    }
-
-    private void after(long millis, Runnable step) {
-        pods.outside().at(pods.outside().facts().nowNanos() + millis * MILLISECOND_NANOS, step);
     }
 }

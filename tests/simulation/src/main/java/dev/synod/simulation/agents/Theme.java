@@ -11,11 +11,23 @@ public enum Theme {
     /** The cluster works with the default timing, but names, addresses and the links of agents fail. */
     REACH,
     /** Agents run an HTTP job with the default timing, through outages, handovers and rollouts. */
-    JOBS;
+    JOBS,
+    /** Replicas of a group come and go, under the faults of {@link #ALL_FAULTS}. */
+    GROUPS,
+    /** A group with the default timing has one change or fault at a time, and comes to rest after each. */
+    BALANCE;
 
     private static final long SHORT_BEAT_NANOS = 250_000_000;
 
+    boolean hasAllFaults() {
+        return this == ALL_FAULTS || this == GROUPS;
+    }
+
+    boolean hasGroup() {
+        return this == GROUPS || this == BALANCE;
+    }
+
     LinkTimes times() {
-        return this == ALL_FAULTS ? new LinkTimes(SHORT_BEAT_NANOS) : LinkTimes.DEFAULT;
+        return hasAllFaults() ? new LinkTimes(SHORT_BEAT_NANOS) : LinkTimes.DEFAULT;
     }
 }

@@ -55,7 +55,7 @@ final class Worker implements ClaimOwner {
         this.restMillisMax = switch (pods.theme()) {
             case ALL_FAULTS -> 600;
             case MINORITY -> 600L << pods.random().below(8);
-            case REACH, JOBS -> 5_000;
+            case REACH, JOBS, GROUPS, BALANCE -> 5_000;
         };
         workLater();
     }
@@ -179,12 +179,24 @@ final class Worker implements ClaimOwner {
     /** Sends a call of a claim to the lock or election with this name. */
     static Runnable send(Application application, Claim.Call call, Domain domain, String name,
             Claimant claimant) {
+        return send(application, call, command(call, domain, name, claimant));
+    }
+
+    /** Sends a call of a claim to a shared lock. */
+    static Runnable sendShared(Application application, Claim.Call call, String name, Claimant claimant) {
+        Command command = command(call, Domain.LOCK, name, claimant);
+        return send(application, call, command instanceof Command.AcquireLock c
+                ? new Command.AcquireLock(c.request(), name, c.owner(), LockMode.SHARED, 0, c.queue())
+                : command);
+    }
+
+    private static Runnable send(Application application, Claim.Call call, Command command) {
         if (application.isDenied()) {
             call.failed(DENIED);
             return () -> {};
         }
         long checked = call.token();
-        return application.call(command(call, domain, name, claimant), call.waitNanos(), frame -> {
+        return application.call(command, call.waitNanos(), frame -> {
             if (frame instanceof Frame.End end && call.step() == Claim.Step.CHECK
                     && end.error().reason().equals("FENCING_TOKEN_STALE")) {
                 call.answered(0); // the real check is a read, which answers that the token is not current

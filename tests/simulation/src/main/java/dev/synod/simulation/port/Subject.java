@@ -22,6 +22,11 @@ public interface Subject {
         return null;
     }
 
+    /** How much longer than the members these processes may take in the second phase. */
+    default long finishNanos() {
+        return 0;
+    }
+
     /** Creates a new process for {@code machine}. {@link Program#start} is called next. */
     Program program(Machine machine, Knobs knobs);
 

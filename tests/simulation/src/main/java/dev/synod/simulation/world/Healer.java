@@ -292,7 +292,7 @@ final class Healer {
         } else if (isConverged()) {
             return true;
         }
-        if (world.nowNanos() > deadlineNanos) {
+        if (world.nowNanos() > deadlineNanos + (hasOutsideFinished ? 0 : subject.finishNanos())) {
             throw new RunFailed("liveness", "the core " + core + " has been healthy since "
                     + world.safetyNanos() + " ns, but " + missing);
         }

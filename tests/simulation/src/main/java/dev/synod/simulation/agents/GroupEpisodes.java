@@ -1,0 +1,375 @@
+package dev.synod.simulation.agents;
+
+import static dev.synod.simulation.agents.MoveOracle.AT_ONCE_MILLIS;
+
+import dev.synod.group.BlockEnd;
+import dev.synod.group.GroupOwner.Warning;
+import dev.synod.simulation.check.Violation;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The episodes of {@link Theme#BALANCE}. Each begins with a group at rest, changes one thing, and says which
+ * moves that may cause. The group must come to rest again within a time limit.
+ */
+final class GroupEpisodes {
+    private static final String RETURNED_TOGETHER = "replicas return together after an outage";
+    private static final int PODS_MAX = 5;
+    private static final long REST_MILLIS = 45_000;
+    /** The longest pause, the minute after which a failure is forgotten, and the moves that follow. */
+    private static final long RECOVERY_MILLIS = 180_000;
+    private static final long OVERDUE_MILLIS = 10_000;
+
+    private enum Episode {
+        NOTHING_CHANGES,
+        POD_JOINS,
+        POD_LEAVES,
+        POD_DIES,
+        POD_IS_REPLACED,
+        POD_CRASHES_IN_A_LOOP,
+        BLOCK_IS_STUCK,
+        WORK_RETURNS,
+        SHARD_IS_POISONED,
+        VERSION_IS_BROKEN,
+        NUMBER_CHANGES,
+        QUORUM_IS_LOST,
+        ALL_SESSIONS_BREAK,
+        POD_CANNOT_WATCH,
+        STATE_IS_FULL,
+        ALL_PODS_LEAVE;
+
+        String text() {
+            return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+    }
+
+    private final Pods pods;
+    private final GroupPods group;
+    private final MoveOracle moves;
+    private final StateFiller filler;
+    private boolean isFilling;
+    private int shardCount;
+    private int maxShards;
+
+    GroupEpisodes(Pods pods, GroupPods group, PromiseOracle promises) {
+        this.pods = pods;
+        this.group = group;
+        this.moves = group.moves();
+        // With so many namespaces, the group exceeds its share for values, but not that for locks.
+        this.filler = new StateFiller(pods, promises, pods.newPod("filler"), 128, 1);
+    }
+
+    /** The names under which the episodes are counted. */
+    static List<String> effects() {
+        return Stream.concat(Arrays.stream(Episode.values()).map(Episode::text), Stream.of(RETURNED_TOGETHER))
+                .toList();
+    }
+
+    void begin() {
+        after(10_000, this::found);
+        fillOrClear();
+    }
+
+    private void fillOrClear() {
+        pods.after(1_000, this::fillOrClear);
+        if (isFilling && !pods.outside().isHealed()) {
+            filler.fill();
+        } else {
+            filler.clear();
+        }
+    }
+
+    private void next() {
+        Episode episode = pods.any(Arrays.stream(Episode.values()).filter(this::isPossible).toList());
+        GroupPod pod = pods.any(group.staying());
+        pods.count(episode.text());
+        pods.outside().note(episode.ordinal(), () -> "!! " + episode.text());
+        moves.beginEpisode(group.blocks());
+        switch (episode) {
+            case NOTHING_CHANGES -> stayQuiet();
+            case POD_JOINS -> join();
+            case POD_LEAVES -> leave(pod);
+            case POD_DIES -> die(pod);
+            case POD_IS_REPLACED -> {
+                start();
+                after(pods.random().between(3_000, 8_000), () -> leave(pod));
+            }
+            case POD_CRASHES_IN_A_LOOP -> crash(4);
+            case BLOCK_IS_STUCK -> stick();
+            case WORK_RETURNS -> keepEnding(GroupPods.RETURNED);
+            case SHARD_IS_POISONED -> keepEnding(GroupPods.FAILED);
+            case VERSION_IS_BROKEN -> rollOutBrokenVersion(pod);
+            case NUMBER_CHANGES -> changeNumber();
+            case QUORUM_IS_LOST -> pauseMembers();
+            case ALL_SESSIONS_BREAK -> {
+                group.staying().forEach(GroupPod::sessionEnded);
+                awaitReturn();
+            }
+            case POD_CANNOT_WATCH -> blind(pod);
+            case STATE_IS_FULL -> failOverInFullState(pod);
+            case ALL_PODS_LEAVE -> {
+                group.staying().forEach(group::stop);
+                atRest(REST_MILLIS, this::found);
+            }
+        }
+    }
+
+    private boolean isPossible(Episode episode) {
+        int size = group.staying().size();
+        return switch (episode) {
+            case POD_JOINS -> size < PODS_MAX;
+            case POD_LEAVES, POD_DIES -> size > 2;
+            case BLOCK_IS_STUCK -> size < PODS_MAX && maxShards == 0 && shardCount > size;
+            case POD_CANNOT_WATCH -> size > 2 && maxShards == 0;
+            default -> true;
+        };
+    }
+
+    // ---- pods come and go ---------------------------------------------------------------------------------
+
+    private GroupPod start() {
+        return group.start(shardCount, maxShards);
+    }
+
+    private void found() {
+        shardCount = 2 + pods.random().below(pods.random().chance(0.95) ? 12 : 30);
+        maxShards = pods.random().chance(0.8) ? 0 : 1 + pods.random().below(4);
+        moves.beginEpisode(List.of());
+        for (long left = pods.random().between(2, 4); left > 0; left--) {
+            after(pods.random().below(500), this::start);
+        }
+        after(500, () -> finish(() -> moves.checkSingleMoves(AT_ONCE_MILLIS)));
+    }
+
+    private void stayQuiet() {
+        long changedMillis = group.oracle().changedMillis();
+        after(pods.random().between(10_000, 30_000), () -> {
+            require(group.oracle().changedMillis() == changedMillis, "group-quiet", "a group at rest writes");
+            next();
+        });
+    }
+
+    private void join() {
+        GroupPod added = start();
+        finish(() -> {
+            moves.checkSingleMoves(AT_ONCE_MILLIS);
+            List<Block> started = moves.started();
+            require(started.stream().allMatch(block -> block.pod() == added)
+                    && (maxShards != 0 || started.size() == shardCount / group.staying().size()),
+                    "group-moves", "the new " + added + " has caused the moves " + started);
+        });
+    }
+
+    private void leave(GroupPod pod) {
+        group.stop(pod);
+        finish(() -> {
+            checkInheritance(pod);
+            moves.checkSuccessors();
+        });
+    }
+
+    private void die(GroupPod pod) {
+        group.kill(pod);
+        finish(() -> checkInheritance(pod));
+    }
+
+    private void checkInheritance(GroupPod gone) {
+        moves.checkUndisturbed(block -> block.pod() == gone);
+        moves.checkSingleMoves(AT_ONCE_MILLIS);
+    }
+
+    private void crash(int times) {
+        if (times == 0) {
+            finish(() -> moves.checkUndisturbed(block -> false));
+            return;
+        }
+        GroupPod pod = start();
+        after(pods.random().between(500, 9_000), () -> {
+            group.kill(pod);
+            crash(times - 1);
+        });
+    }
+
+    /** The shards that the plan gives to a pod that cannot see it go to others. */
+    private void blind(GroupPod pod) {
+        pod.isBlind = true;
+        group.stop(pods.any(group.staying().stream().filter(other -> other != pod).toList()));
+        after(2 * OVERDUE_MILLIS, () -> {
+            moves.checkSingleMoves(OVERDUE_MILLIS + AT_ONCE_MILLIS);
+            require(group.blocks().size() == shardCount, "group-late", "only these run: " + group.blocks());
+            pod.isBlind = false;
+            finish(() -> {});
+        });
+    }
+
+    private void failOverInFullState(GroupPod pod) {
+        isFilling = true;
+        after(20_000, () -> {
+            start();
+            after(3_000, () -> {
+                group.stop(pod);
+                finish(() -> {
+                    checkInheritance(pod);
+                    isFilling = false;
+                });
+            });
+        });
+    }
+
+    // ---- blocks misbehave ---------------------------------------------------------------------------------
+
+    /** The first block that is signalled for a new pod ignores that. */
+    private void stick() {
+        List<Block> stuck = new ArrayList<>();
+        group.stopping = block -> {
+            stuck.add(block);
+            group.stopping = group::stopSoon;
+            block.endAfter(25_000, GroupPods.RETURNED);
+        };
+        GroupPod added = start();
+        after(30_000, () -> {
+            require(stuck.size() == 1 && stuck.getFirst().relies()
+                    && stuck.getFirst().replica.wasWarned(new Warning.Stuck(stuck.getFirst().shard)),
+                    "group-stuck", "one block must run on, and be reported as stuck: " + stuck);
+            require(added.blocks().size() >= shardCount / group.staying().size() - 1, "group-stuck",
+                    "beside the stuck " + stuck + ", only these have moved: " + added.blocks());
+            finish(() -> moves.checkSingleMoves(AT_ONCE_MILLIS));
+        });
+    }
+
+    /** The work of one shard ends wherever it starts. */
+    private void keepEnding(BlockEnd end) {
+        Block first = pods.any(group.blocks());
+        group.work = block -> {
+            if (block.shard == first.shard) {
+                block.endAfter(pods.random().below(500), end);
+            }
+        };
+        first.endAfter(0, end);
+        after(pods.random().between(15_000, 40_000), () -> {
+            moves.checkUndisturbed(block -> block == first);
+            cure();
+        });
+    }
+
+    /** All work fails at a new pod, which may replace another one. It must not try more than its share. */
+    private void rollOutBrokenVersion(GroupPod old) {
+        GroupPod broken = start();
+        group.work = block -> {
+            if (block.pod() == broken) {
+                block.endAfter(pods.random().below(500), GroupPods.FAILED);
+            }
+        };
+        if (group.staying().size() > 3 && pods.random().chance(0.5)) {
+            after(3_000, () -> group.stop(old));
+        }
+        after(50_000, () -> {
+            List<Integer> tried = moves.started().stream().filter(block -> block.pod() == broken)
+                    .map(block -> block.shard).distinct().toList();
+            require(tried.size() <= Math.ceilDiv(shardCount, group.staying().size()), "group-broken",
+                    "the broken " + broken + " has tried the shards " + tried);
+            moves.checkUndisturbed(
+                    block -> tried.contains(block.shard) || !group.staying().contains(block.pod()));
+            require(maxShards != 0 || broken.blocks().isEmpty() && group.blocks().size() == shardCount,
+                    "group-broken", "beside the broken " + broken + ", these run: " + group.blocks());
+            group.stop(broken);
+            cure();
+        });
+    }
+
+    private void cure() {
+        group.work = block -> {};
+        after(1_000, () -> {
+            moves.beginEpisode(List.of());
+            atRest(RECOVERY_MILLIS, this::next);
+        });
+    }
+
+    // ---- rollouts and outages -----------------------------------------------------------------------------
+
+    /** Replaces some pods, lets the group rest, and then completes the rollout or undoes it. */
+    private void changeNumber() {
+        int oldCount = shardCount;
+        shardCount = oldCount > 4 && pods.random().chance(0.5) ? oldCount / 2 : oldCount + 1;
+        rollOut(1 + pods.random().below(group.staying().size()), () -> atRest(REST_MILLIS, () -> {
+            shardCount = pods.random().chance(0.5) ? oldCount : shardCount;
+            rollOut(PODS_MAX, () -> finish(() -> {}));
+        }));
+    }
+
+    private void rollOut(int podsMax, Runnable then) {
+        List<GroupPod> old = group.staying().stream().filter(pod -> pod.shardCount() != shardCount).toList();
+        if (podsMax == 0 || old.isEmpty()) {
+            then.run();
+            return;
+        }
+        start();
+        after(3_000, () -> {
+            group.stop(pods.any(old));
+            after(2_000, () -> rollOut(podsMax - 1, then));
+        });
+    }
+
+    private void pauseMembers() {
+        long millis = pods.random().between(11_000, 30_000);
+        for (int machine = 0; machine < pods.outside().facts().machines(); machine++) {
+            pods.outside().pause(machine, millis * 1_000_000);
+        }
+        after(millis, this::awaitReturn);
+    }
+
+    /** A pod that had no shard cannot know of the outage, and takes free shards without waiting. */
+    private void awaitReturn() {
+        after(5_000, () -> finish(() -> {
+            LongSummaryStatistics joins = group.staying().stream()
+                    .mapToLong(pod -> moves.joinedMillis(Objects.requireNonNull(pod.current()).claimant()))
+                    .summaryStatistics();
+            if (joins.getMax() - joins.getMin() < 2_500 && moves.hadShards(group.staying())) {
+                pods.count(RETURNED_TOGETHER);
+                moves.checkSameOwners();
+            }
+        }));
+    }
+
+    // ---- steps --------------------------------------------------------------------------------------------
+
+    /** Waits for the group to rest, runs the last checks of the episode, and begins the next one. */
+    private void finish(Runnable checks) {
+        atRest(REST_MILLIS, () -> {
+            checks.run();
+            next();
+        });
+    }
+
+    private void atRest(long limitMillis, Runnable then) {
+        after(1_000, () -> {
+            String unrest = group.unrest();
+            if (unrest == null) {
+                then.run();
+            } else {
+                require(limitMillis > 0, "group-rest", unrest);
+                atRest(limitMillis - 1_000, then);
+            }
+        });
+    }
+
+    /** The second phase ends the episode, because it brings faults of its own. */
+    private void after(long millis, Runnable step) {
+        pods.after(millis, () -> {
+            if (!pods.outside().isHealed()) {
+                step.run();
+            }
+        });
+    }
+
+    private static void require(boolean holds, String rule, String otherwise) {
+        if (!holds) {
+            throw new Violation(rule, otherwise);
+        }
+    }
+}

@@ -1,0 +1,163 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.group.BlockEnd;
+import dev.synod.group.GroupOwner.Signal;
+import dev.synod.state.Command;
+import dev.synod.state.KeyRange;
+import dev.synod.state.Operation;
+import dev.synod.state.Request;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** The changes to the group in {@link Theme#GROUPS}. They come at any time, beside all other faults. */
+final class GroupFaults {
+    private static final int PODS_MAX = 5;
+
+    private enum Change {
+        POD_STARTS,
+        POD_STOPS,
+        POD_IS_REPLACED,
+        POD_STOPS_AT_ONCE,
+        POD_CRASHES_IN_A_LOOP,
+        POD_CANNOT_WATCH,
+        NUMBER_CHANGES,
+        BLOCK_ENDS,
+        LOCK_IS_BROKEN,
+        RECORD_IS_DELETED;
+
+        String text() {
+            return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+    }
+
+    private final Pods pods;
+    private final GroupPods group;
+    private final Pod administrator;
+    private final long restMillisMax;
+    private final boolean hasLimits;
+    private final boolean hasFailures;
+    private final boolean breaksLocks;
+    private int shardCount;
+
+    GroupFaults(Pods pods, GroupPods group) {
+        this.pods = pods;
+        this.group = group;
+        this.administrator = pods.newPod("administrator");
+        this.restMillisMax = 1_000L << pods.random().below(4);
+        this.hasLimits = pods.random().chance(0.4);
+        this.hasFailures = pods.random().chance(0.3);
+        this.breaksLocks = pods.random().chance(0.4);
+        this.shardCount = anyCount();
+    }
+
+    /** The names under which the changes and their effects are counted. */
+    static List<String> effects() {
+        return Stream.of(Arrays.stream(Change.values()).map(Change::text),
+                Arrays.stream(Signal.values()).map(GroupPods::effect),
+                Stream.of(GroupClient.UNCERTAIN, GroupClient.LOSES, GroupClient.STUCK, GroupPod.RETURNS))
+                .flatMap(names -> names).toList();
+    }
+
+    void begin() {
+        group.work = block -> {
+            if (hasFailures && (block.shard == 0 || pods.random().chance(0.1))) {
+                block.endAfter(pods.random().below(2_000), anyEnd());
+            }
+        };
+        group.stopping = block -> block.endAfter(
+                pods.random().below(pods.random().chance(0.85) ? 500 : 20_000), anyEnd());
+        for (int i = 0; i < 3; i++) {
+            start();
+        }
+        strikeLater();
+    }
+
+    private int anyCount() {
+        return 1 + pods.random().below(pods.random().chance(0.95) ? 8 : 40);
+    }
+
+    private BlockEnd anyEnd() {
+        return hasFailures && pods.random().chance(0.7) ? GroupPods.FAILED : GroupPods.RETURNED;
+    }
+
+    private GroupPod start() {
+        int count = pods.random().chance(0.05) ? 0 : shardCount;
+        return group.start(count, hasLimits ? pods.random().below(4) : 0);
+    }
+
+    private void strikeLater() {
+        pods.after(pods.random().below(restMillisMax), () -> {
+            if (!pods.outside().isHealed()) {
+                strike(pods.any(List.of(Change.values())));
+                strikeLater();
+            }
+        });
+    }
+
+    private void strike(Change change) {
+        if (group.staying().isEmpty()) {
+            start();
+        }
+        GroupPod pod = pods.any(group.staying());
+        pods.count(change.text());
+        pods.outside().note(change.ordinal(), () -> "!! " + change.text());
+        switch (change) {
+            case POD_STARTS -> {
+                if (group.staying().size() < PODS_MAX) {
+                    start();
+                }
+            }
+            case POD_STOPS -> group.stop(pod);
+            case POD_IS_REPLACED -> replace(pod);
+            case POD_STOPS_AT_ONCE -> {
+                GroupPod brief = start();
+                pods.after(pods.random().below(1_500), () -> group.stop(brief));
+            }
+            case POD_CRASHES_IN_A_LOOP -> crash(3);
+            case POD_CANNOT_WATCH -> {
+                pod.isBlind = true;
+                pods.after(pods.random().below(15_000), () -> pod.isBlind = false);
+            }
+            case NUMBER_CHANGES -> {
+                shardCount = anyCount();
+                group.staying().stream().filter(old -> pods.random().chance(0.6)).forEach(this::replace);
+            }
+            case BLOCK_ENDS ->
+                    pod.blocks().stream().findFirst().ifPresent(block -> block.endAfter(0, anyEnd()));
+            case LOCK_IS_BROKEN -> {
+                List<String> locks = group.oracle().locks();
+                if (breaksLocks && !locks.isEmpty()) {
+                    pods.send(administrator,
+                            new Command.BreakLock(Request.NONE, pods.any(locks), 0, "a test"));
+                }
+            }
+            case RECORD_IS_DELETED -> {
+                List<String> keys = group.oracle().keys();
+                if (!keys.isEmpty()) {
+                    var delete = new Operation.Delete(KeyRange.of(pods.any(keys)));
+                    pods.send(administrator, Command.Commit.of(Request.NONE, delete));
+                }
+            }
+        }
+    }
+
+    private void replace(GroupPod old) {
+        if (group.staying().size() > PODS_MAX) {
+            group.stop(old);
+        }
+        start();
+        pods.after(pods.random().below(3_000), () -> group.stop(old));
+    }
+
+    private void crash(int times) {
+        if (times > 0 && !pods.outside().isHealed()) {
+            GroupPod pod = start();
+            pods.after(pods.random().below(2_000), () -> {
+                group.kill(pod);
+                crash(times - 1);
+            });
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.simulation.check.Violation;
+import dev.synod.state.Cause;
+import dev.synod.state.Claimant;
+import dev.synod.state.GroupNames;
+import dev.synod.state.KeyRange;
+import dev.synod.state.KeyValue;
+import dev.synod.state.StateEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must hold for a group under all faults. It knows only the blocks and the chosen log.
+ *
+ * <ol>
+ *   <li>No two blocks of a shard, and no blocks of different numbers, rely on their grants at the same time.
+ *   The tokens of a shard grow. A replica with a broken lock is excluded: nobody waits for it.
+ *   <li>No replica runs more blocks than its limit.
+ *   <li>No replica releases a lock while its block runs, even if that ignores its signal.
+ *   <li>A replica that has left has no record and no lock, although its session continues.
+ * </ol>
+ */
+final class GroupOracle {
+    private static final KeyRange NAMES = KeyRange.prefix(GroupNames.stored(GroupClient.GROUP, ""));
+
+    private final Pods pods;
+    private final PromiseOracle promises;
+    private final List<Block> blocks = new ArrayList<>();
+    private final TreeMap<String, Block> newestByLock = new TreeMap<>();
+    private final TreeSet<Long> brokenTokens = new TreeSet<>();
+    /** The keys of the replicas of which any lock was broken. */
+    private final TreeSet<String> brokenReplicas = new TreeSet<>();
+    private final List<GroupClient> left = new ArrayList<>();
+    private long changedMillis;
+
+    GroupOracle(Pods pods, PromiseOracle promises) {
+        this.pods = pods;
+        this.promises = promises;
+    }
+
+    /** When a key or lock of the group last changed. */
+    long changedMillis() {
+        return changedMillis;
+    }
+
+    List<String> locks() {
+        return promises.state().locks(NAMES, Integer.MAX_VALUE);
+    }
+
+    List<String> keys() {
+        return promises.state().firstValues(NAMES, Integer.MAX_VALUE, 0).stream().map(KeyValue::key).toList();
+    }
+
+    void happened(StateEvent event) {
+        if (event instanceof StateEvent.OfLock lock && NAMES.contains(lock.name())
+                || event instanceof StateEvent.OfValue value && NAMES.contains(value.key())) {
+            changedMillis = pods.nowMillis();
+        }
+        if (!(event instanceof StateEvent.LockLeft ended)) {
+            return;
+        }
+        Block block = newestByLock.get(ended.name());
+        if (ended.cause() == Cause.BROKEN) {
+            brokenTokens.add(ended.token());
+            brokenReplicas.add(GroupClient.keyOf(ended.claimant()));
+        } else if (block != null && block.token == ended.token() && block.relies()) {
+            throw new Violation("group-release", block + " runs, but its lock has ended: " + ended.cause());
+        }
+    }
+
+    void started(Block block) {
+        blocks.removeIf(other -> !other.replica.runs(other));
+        for (Block other : blocks) {
+            if (other.relies() && other.lock().equals(block.lock()) && !isOlderBroken(block, other)) {
+                throw new Violation("group-owner", block + " starts beside " + other);
+            }
+            if (other.relies() && other.shardCount() != block.shardCount() && !hadBrokenLock(block)
+                    && !hadBrokenLock(other)) {
+                throw new Violation("group-number", block + " starts beside " + other);
+            }
+        }
+        blocks.add(block);
+        Block newest = newestByLock.get(block.lock());
+        if (newest == null || newest.token < block.token) {
+            newestByLock.put(block.lock(), block);
+        } else if (!brokenTokens.contains(block.token)) {
+            throw new Violation("group-token", block + " starts after " + newest);
+        }
+        if (block.replica.blocks().size() > block.pod().capacity()) {
+            throw new Violation("group-limit", "too many blocks run: " + block.replica.blocks());
+        }
+    }
+
+    private boolean isOlderBroken(Block one, Block other) {
+        return brokenTokens.contains(Math.min(one.token, other.token));
+    }
+
+    private boolean hadBrokenLock(Block block) {
+        return brokenReplicas.contains(GroupClient.keyOf(block.replica.claimant()));
+    }
+
+    /** The replica has reported that nothing of it remains. */
+    void left(GroupClient replica) {
+        left.add(replica);
+    }
+
+    void checkLeftReplicas() {
+        left.removeIf(replica -> promises.state().session(replica.claimant().session()) == null);
+        for (GroupClient replica : left) {
+            // The chosen log can be behind a member that has crashed after its answer.
+            if (promises.state().revision() >= replica.writtenRevision() && remains(replica.claimant())) {
+                throw new Violation("group-ghost", replica + " has left, but has a record or a lock");
+            }
+        }
+    }
+
+    private boolean remains(Claimant replica) {
+        return keys().contains(GroupClient.keyOf(replica))
+                || locks().stream().anyMatch(lock -> promises.state().claimsLock(lock, replica));
+    }
+
+    /** What the state has of the group; null if it has nothing. */
+    @Nullable
+    String remains() {
+        return keys().isEmpty() && locks().isEmpty()
+                ? null
+                : "all pods were stopped, and the state has the keys " + keys() + " and the locks " + locks();
+    }
+}

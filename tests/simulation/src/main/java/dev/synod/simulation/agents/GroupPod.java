@@ -1,0 +1,180 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.bytes.Bytes;
+import dev.synod.group.GroupSettings;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A program that takes part in the group as the client libraries do. When its guarantee or its session ends,
+ * it stops its blocks, and joins again with the shards that it had.
+ */
+final class GroupPod implements SessionOwner {
+    static final String RETURNS = "replica joins with previous shards";
+
+    private static final long POLL_NANOS = 100_000_000;
+
+    private final Pods pods;
+    private final GroupPods group;
+    private final PromiseOracle promises;
+    private final String name;
+    private final int shardCount;
+    private final int maxShards;
+    /** The replicas of its session that have not left. All but the last one are leaving. */
+    private final List<GroupClient> replicas = new ArrayList<>();
+    private final BitSet previous = new BitSet();
+    private Application session;
+    private @Nullable GroupClient current;
+    private int joins;
+    /** When its last guarantee ends, or when it began to open the session. */
+    private long reliedMillis;
+    private boolean isLeaving;
+    /** Whether its watches fail. */
+    boolean isBlind;
+
+    GroupPod(Pods pods, GroupPods group, PromiseOracle promises, String name, int shardCount, int maxShards) {
+        this.pods = pods;
+        this.group = group;
+        this.promises = promises;
+        this.name = name;
+        this.shardCount = shardCount;
+        this.maxShards = maxShards;
+        this.session = open();
+    }
+
+    int shardCount() {
+        return shardCount;
+    }
+
+    /** The greatest number of shards that it may hold. */
+    int capacity() {
+        return maxShards == 0 ? shardCount : Math.min(maxShards, shardCount);
+    }
+
+    /** Null while it has no session, and when it has left. */
+    @Nullable
+    GroupClient current() {
+        return current;
+    }
+
+    List<Block> blocks() {
+        return current == null ? List.of() : current.blocks();
+    }
+
+    // ---- from Kubernetes ----------------------------------------------------------------------------------
+
+    /** Leaves the group. Its session stays for some time, so that anything that it has left behind shows. */
+    void stop() {
+        isLeaving = true;
+        if (current == null) {
+            kill();
+        } else {
+            current.claim().leave();
+        }
+    }
+
+    void kill() {
+        isLeaving = true;
+        sessionEnded();
+    }
+
+    // ---- the session --------------------------------------------------------------------------------------
+
+    private Application open() {
+        var opened = new Application(pods, pods.newPod(name + "/session"), promises, this);
+        pods.applications().add(opened);
+        reliedMillis = pods.nowMillis();
+        opened.pod().after(POLL_NANOS, this::checkGuarantee);
+        return opened;
+    }
+
+    private void checkGuarantee() {
+        long leftNanos = session.reliesForNanos();
+        session.pod().after(Math.max(leftNanos, POLL_NANOS), this::checkGuarantee);
+        if (leftNanos > 0) {
+            reliedMillis = pods.nowMillis() + leftNanos / 1_000_000;
+        } else if (pods.nowMillis() - reliedMillis > session.ttlNanos() / 1_000_000 + 2_000) {
+            sessionEnded();
+        } else if (current != null && current.hasJoinedBefore(reliedMillis)) {
+            // A client holds a grant back until it has a guarantee, and cannot lose it before.
+            current.abandon();
+            join();
+        }
+    }
+
+    @Override
+    public Sidecar sidecar() {
+        return pods.anySidecar();
+    }
+
+    @Override
+    public void attached() {
+        List.copyOf(replicas).forEach(replica -> replica.claim().reattached());
+        if (current == null) {
+            join();
+        }
+    }
+
+    @Override
+    public void noticed(Frame.Loss loss) {
+        List.copyOf(replicas).forEach(replica -> replica.noticed(loss));
+    }
+
+    @Override
+    public void sessionEnded() {
+        pods.kill(session.pod());
+        pods.applications().remove(session);
+        replicas.forEach(replica -> replica.claim().stop());
+        replicas.clear();
+        current = null;
+        if (!isLeaving) {
+            session = open();
+        }
+    }
+
+    // ---- replicas -----------------------------------------------------------------------------------------
+
+    private void join() {
+        if (isLeaving) {
+            return;
+        }
+        if (!previous.isEmpty()) {
+            pods.count(RETURNS);
+        }
+        var settings = new GroupSettings(shardCount, maxShards, Bytes.EMPTY, (BitSet) previous.clone());
+        current = new GroupClient(pods, group, this, session, settings, "hold-" + ++joins);
+        replicas.add(current);
+        current.claim().begin();
+    }
+
+    /** A new block also ends the memory of the shards that were lost. */
+    void started(Block block) {
+        previous.clear();
+        block.replica.blocks().forEach(running -> previous.set(running.shard));
+    }
+
+    /** A block has ended with a valid hold. */
+    void finished(Block block) {
+        previous.clear(block.shard);
+    }
+
+    void left(GroupClient replica) {
+        replicas.remove(replica);
+        if (replica != current) {
+            return;
+        }
+        current = null;
+        if (!isLeaving) {
+            replica.after(0, session::end); // the cluster has refused it
+        } else if (!pods.outside().isHealed()) {
+            replica.after(pods.random().below(5_000), this::kill);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
