@@ -50,7 +50,7 @@ public final class Group {
      * the result or the client is closed. Exceptions of the task and later refusals are logged, and the
      * replica continues. It also waits in the background for a sidecar that does not run yet.
      *
-     * @throws CoordinationException if the sidecar refuses the replica, for example because of its settings
+     * @throws CoordinationException if the replica is invalid or not allowed, or the sidecar is too old
      * @throws IllegalStateException if this group has no shards, or the client has a replica in it already
      */
     public Replica start(ShardTask task) {

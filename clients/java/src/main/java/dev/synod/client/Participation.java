@@ -188,8 +188,7 @@ final class Participation {
     }
 
     private void retry(CoordinationException failure, Runnable attempt) {
-        boolean isTemporary = HoldStreams.isTemporary(failure);
-        if (leaving || !isTemporary && answered.complete(Optional.of(failure))) {
+        if (leaving || isFinal(failure) && answered.complete(Optional.of(failure))) {
             return; // start() throws the refusal
         }
         answered.complete(Optional.empty());
@@ -198,7 +197,15 @@ final class Participation {
             client.warn("this replica cannot work in the group %s, and keeps trying: %s".formatted(group,
                     failure.getMessage()));
         }
-        client.loop().later(attempt, isTemporary ? pauseNanos() : REFUSAL_PAUSE_NANOS);
+        client.loop().later(attempt, HoldStreams.isTemporary(failure) ? pauseNanos() : REFUSAL_PAUSE_NANOS);
+    }
+
+    /** Other refusals, such as that of a full group, can end without a change of the application. */
+    private static boolean isFinal(CoordinationException failure) {
+        return switch (failure.status()) {
+            case INVALID_ARGUMENT, PERMISSION_DENIED, UNIMPLEMENTED -> true;
+            default -> false;
+        };
     }
 
     private long pauseNanos() {

@@ -56,7 +56,8 @@ final class JobTest {
         ScheduledJob started = starting.get(1, MINUTES);
 
         sidecar.confirm(grant(hold(), 1), JOB_OUTCOME_FAILED);
-        assertThat(sidecar.lastDrop.getError()).isEqualTo("java.io.IOException: a failure that the test expects");
+        assertThat(sidecar.lastDrop.getError())
+                .isEqualTo("java.io.IOException: a failure that the test expects");
         sidecar.confirm(grant(hold(), 2), JOB_OUTCOME_SUCCEEDED);
 
         long waiting = hold();

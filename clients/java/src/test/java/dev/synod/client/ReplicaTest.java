@@ -80,6 +80,18 @@ final class ReplicaTest {
     }
 
     @Test
+    void aReplicaOfAFullGroupKeepsTrying() throws Exception {
+        Future<Replica> starting = threads.submit(() -> group.start(Shard::awaitSignal));
+
+        sidecar.end(expectJoin(), "GROUP_FULL", Status.Code.RESOURCE_EXHAUSTED);
+
+        Replica replica = starting.get(1, MINUTES);
+        assertThat(replica.isJoined()).isFalse();
+        admit(expectJoin());
+        assertThat(replica.awaitJoined(PATIENCE)).isTrue();
+    }
+
+    @Test
     void theInterruptOfAMoveIsNoFailureButAnotherExceptionIs() throws Exception {
         start(shard -> {
             try {

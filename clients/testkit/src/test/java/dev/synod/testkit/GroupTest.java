@@ -246,6 +246,7 @@ final class GroupTest {
     }
 
     @Test
+    @Tag("long")
     void oneReplicaHoldsAllShardsWithoutALoss() {
         Replica replica = orders(connect("a"), 1024).start(counted("a", shard -> {
             Loss why = shard.awaitSignal();
