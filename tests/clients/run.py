@@ -15,6 +15,7 @@ import scenarios
 from cluster import Cluster, Failure, require, start
 from contest import Contest, Round
 from driver import Driver
+from groups import Groups
 from schedule import Schedule
 
 TEST_SECONDS_MAX = 600
@@ -80,6 +81,10 @@ class Run:
     async def schedule(self) -> None:
         schedule = Schedule(self.cluster, self.work, self.logs, self.options.full)
         await self.report("no planned time starts twice, and each is accounted for", schedule.run())
+
+    async def groups(self) -> None:
+        groups = Groups(self.cluster, self.work, self.logs)
+        await self.report("no shard has two owners, and the shares become even again", groups.run())
 
     async def restarts(self) -> None:
         turns = asyncio.Semaphore(os.cpu_count())

@@ -106,6 +106,24 @@ const commands = {
       emit(id, "held", { token, micros: before });
       if (planned % 10 === 0 && run.attempt === 1) throw new Error("the work has failed");
     }),
+  group: (id, client, name, shards) =>
+    clients.get(client).group(name, { shards: Number(shards) }).run(async (shard) => {
+      const fields = () => ({ shard: shard.number, token: Number(shard.token), micros: micros() });
+      emit(id, "granted", fields());
+      while (!shard.signal.aborted) {
+        const step = fields();
+        if (shard.held) emit(id, "step", step);
+        await sleep(100, undefined, { signal: shard.signal }).catch(() => {});
+      }
+      await sleep(100);
+      const last = fields();
+      emit(id, shard.moving ? "moved" : "lost", last);
+    }),
+  async route(id, client, name, shards, hex) {
+    const group = clients.get(client).group(name, { shards: Number(shards) });
+    const shard = group.shardOf(Buffer.from(hex, "hex").toString());
+    emit(id, "done", { shard, owner: (await group.owner(shard))?.identity ?? "" });
+  },
   async crowd(id, client, name, count) {
     let served = 0;
     const serve = () => ++served % 100 || emit(id, "served", { count: served });

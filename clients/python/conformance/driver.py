@@ -18,7 +18,7 @@ from unittest.mock import patch
 # fork() below runs the hooks of the client, or leaves them out as a fork in C does. After a real one, the interpreter
 # itself can hang if a thread of this busy process was waiting for the GIL. The program for uWSGI has real ones.
 with patch("os.register_at_fork") as fork_hooks:
-    from synod_client import Candidate, Client, Hold, LockLost, LockTimeout, Run, SynodError, escape
+    from synod_client import Candidate, Client, Group, Hold, LockLost, LockTimeout, Run, Shard, SynodError, escape
 
 clients, holds, blocks, tasks = {}, {}, {}, {}
 
@@ -135,6 +135,23 @@ def tick(id: str, run: Run) -> None:
     emit(id, "held", token=run.token, micros=before)
     if planned % 10 == 0 and run.attempt == 1:
         raise ValueError("the work has failed")
+
+
+def consume(id: str, shard: Shard) -> None:
+    fields = {"shard": shard.number, "token": shard.token}
+    emit(id, "granted", **fields)
+    while not shard.lost.is_set():
+        if (before := micros()) and shard.held:
+            emit(id, "step", micros=before, **fields)
+        shard.lost.wait(0.1)
+    time.sleep(0.1)
+    before = micros()
+    emit(id, "moved" if shard.moving else "lost", micros=before, **fields)
+
+
+def route(group: Group, key: str) -> dict[str, object]:
+    owner = group.owner(shard := group.shard_of(key))
+    return {"shard": shard, "owner": owner.identity if owner else ""}
 
 
 async def report(id: str, work: Awaitable[object]) -> None:
@@ -267,6 +284,11 @@ def obey(verb, id, *words):
         case "job", (client, name):
             run_job = clients[client].run_job
             in_thread(id, lambda: run_job(name, "@every 2s", lambda run: tick(id, run), time_limit=3, retries=1))
+        case "group", (client, name, shards):
+            group = clients[client].group(name, shards=int(shards))
+            in_thread(id, lambda: group.run(lambda shard: consume(id, shard)))
+        case "route", (client, name, shards, key):
+            in_thread(id, lambda: route(clients[client].group(name, shards=int(shards)), bytes.fromhex(key).decode()))
         case "crowd", (client, name, count):
             tasks[id] = asyncio.create_task(crowd(id, clients[client], name, int(count)))
         case "puts", (client, key, count):

@@ -180,6 +180,39 @@ func job(c *synod.Client, id, name string) {
 	}, synod.TimeLimit(3*time.Second), synod.Retries(1)), nil)
 }
 
+func consume(g *synod.Group, id string) {
+	report(id, g.Run(context.Background(), func(ctx context.Context, s *synod.Shard) error {
+		stamped := func() fields { return fields{"shard": s.Number(), "token": s.Token(), "micros": micros()} }
+		emit("granted", id, stamped())
+		for ctx.Err() == nil {
+			if step := stamped(); s.Held() {
+				emit("step", id, step)
+			}
+			select {
+			case <-ctx.Done():
+			case <-time.After(100 * time.Millisecond):
+			}
+		}
+		time.Sleep(100 * time.Millisecond)
+		if last := stamped(); s.Moving() {
+			emit("moved", id, last)
+		} else {
+			emit("lost", id, last)
+		}
+		return nil
+	}), nil)
+}
+
+func route(g *synod.Group, id, keyInHex string) {
+	key, err := hex.DecodeString(keyInHex)
+	if err != nil {
+		log.Fatal(err)
+	}
+	view, err := g.View(context.Background())
+	owner, _ := view.OwnerOf(string(key))
+	report(id, err, fields{"shard": g.ShardOf(string(key)), "owner": owner.Identity})
+}
+
 // atOnce makes simultaneous calls, and reports the first error.
 func atOnce(id string, count int, call func() error) {
 	results := make(chan error, count)
@@ -262,6 +295,10 @@ func main() {
 			go first(c, id, words[3])
 		case "job":
 			go job(c, id, words[3])
+		case "group":
+			go consume(c.Group(words[3], synod.Shards(number(words[4]))), id)
+		case "route":
+			go route(c.Group(words[3], synod.Shards(number(words[4]))), id, words[5])
 		case "crowd":
 			go crowd(c, id, words[3], number(words[4]))
 		case "puts":

@@ -3,6 +3,7 @@ package org.example;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
+import dev.synod.client.Group;
 import dev.synod.client.KeyRange;
 import dev.synod.client.Leadership;
 import dev.synod.client.LeadershipListener;
@@ -12,8 +13,10 @@ import dev.synod.client.LockTimeoutException;
 import dev.synod.client.Loss;
 import dev.synod.client.NamedLock;
 import dev.synod.client.Names;
+import dev.synod.client.ReplicaView;
 import dev.synod.client.Run;
 import dev.synod.client.SessionState;
+import dev.synod.client.Shard;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
@@ -85,15 +88,14 @@ public final class Driver {
                 case "first" -> first();
                 case "job" -> CLIENTS.get(words[2]).get().job(words[3], "@every 2s")
                         .timeLimit(Duration.ofSeconds(3)).retries(1).start(this::tick);
+                case "group" -> group().start(this::consume);
+                case "route" -> route(group(), text(words[5]));
                 case "crowd" -> crowd(client().lock(words[3]));
                 case "puts" -> {
                     Coordination client = client();
                     atOnce(() -> client.values().putAsync(words[3], Value.of("v")));
                 }
-                case "escape" -> {
-                    String text = new String(HexFormat.of().parseHex(words[2]), StandardCharsets.UTF_8);
-                    print("done", ",\"name\":" + quoted(Names.escape(text)));
-                }
+                case "escape" -> print("done", ",\"name\":" + quoted(Names.escape(text(words[2]))));
                 case "release" -> release();
                 case "put" -> {
                     client().values().put(words[3], Value.of(words[4]));
@@ -199,6 +201,39 @@ public final class Driver {
         if (planned % 10 == 0 && run.attempt() == 1) {
             throw new IllegalStateException("the work has failed");
         }
+    }
+
+    private Group group() throws InterruptedException, ExecutionException {
+        return CLIENTS.get(words[2]).get().group(words[3]).shards(Integer.parseInt(words[4]));
+    }
+
+    private void consume(Shard shard) {
+        String fields = ",\"shard\":" + shard.number() + ",\"token\":" + shard.fencingToken();
+        print("granted", fields);
+        do {
+            long before = micros();
+            if (shard.isHeld()) {
+                print("step", before, fields);
+            }
+        } while (sleepUnlessSignalled());
+        sleepUnlessSignalled();
+        long before = micros();
+        print(shard.isMoving() ? "moved" : "lost", before, fields);
+    }
+
+    private static boolean sleepUnlessSignalled() {
+        try {
+            Thread.sleep(100);
+            return true;
+        } catch (InterruptedException signal) {
+            return false;
+        }
+    }
+
+    private void route(Group group, String key) {
+        int shard = group.shardOf(key);
+        String owner = group.owner(shard).map(ReplicaView::identity).orElse("");
+        print("done", ",\"shard\":" + shard + ",\"owner\":" + quoted(owner));
     }
 
     private synchronized void lost(Loss loss) {
@@ -315,6 +350,10 @@ public final class Driver {
     void print(String event, long micros, String fields) {
         System.out.println(
                 "{\"event\":\"" + event + "\",\"id\":\"" + id + "\",\"micros\":" + micros + fields + "}");
+    }
+
+    private static String text(String hex) {
+        return new String(HexFormat.of().parseHex(hex), StandardCharsets.UTF_8);
     }
 
     private static String quoted(String text) {
