@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** Runs {@link CloudLoad} on all systems in turn, with the disks and the network of a cloud. */
 final class CloudBenchmark {
@@ -24,6 +25,11 @@ final class CloudBenchmark {
     private static final String CHART = "performance.svg";
     /** The higher rate gives enough values in this part of the time. */
     private static final int SHORTER = 3;
+    /**
+     * The longest turn at the lower rate. At the higher rate, the spare processor time decides the result. It
+     * changes within seconds, and in long turns a busy phase would count against only one column.
+     */
+    private static final int TURN_SECONDS_MAX = 3;
     /** A client of ZooKeeper stays with a random member, so luck would decide the result of a few clients. */
     private static final int ZOOKEEPER_CLIENTS = 60;
 
@@ -95,10 +101,11 @@ final class CloudBenchmark {
     }
 
     private void measure(CloudReport report) throws Exception {
-        Duration time = Duration.ofSeconds(options.longSeconds());
-        double turnSeconds = options.longSeconds() * (1 + 1.0 / SHORTER);
+        int turns = Math.ceilDiv(options.longSeconds(), TURN_SECONDS_MAX);
+        Duration time = Duration.ofSeconds(options.longSeconds()).dividedBy(turns);
+        double roundSeconds = options.longSeconds() * (1 + 1.0 / SHORTER);
         var progress = new Progress(terminal,
-                columns.size() * (options.warmUpSeconds() + options.rounds() * turnSeconds));
+                columns.size() * (options.warmUpSeconds() + options.rounds() * roundSeconds));
         var turned = new ArrayList<>(columns.entrySet());
         for (var column : turned) {
             progress.begin("warming up", column.getKey());
@@ -106,20 +113,29 @@ final class CloudBenchmark {
                     .warmUp(Duration.ofSeconds(options.warmUpSeconds()));
             progress.did(options.warmUpSeconds());
         }
-        for (int round = 1; round <= options.rounds(); round++) {
+        for (int turn = 0; turn < options.rounds() * turns; turn++) {
             for (var column : turned) {
-                progress.begin("round %s of %s".formatted(round, options.rounds()), column.getKey());
+                progress.begin("round %s of %s".formatted(1 + turn / turns, options.rounds()),
+                        column.getKey());
                 for (int rate : CloudReport.RATES) {
-                    System.gc(); // a collection during the load would also stop the link
-                    new CloudLoad(column.getValue(),
-                            (of, millis) -> report.add(column.getKey(), rate, of, millis))
-                            .run(rate, rate == CloudReport.RATES.getFirst() ? time : time.dividedBy(SHORTER),
-                                    round);
+                    load(report, column.getKey(), rate,
+                            rate == CloudReport.RATES.getFirst() ? time : time.dividedBy(SHORTER), turn);
                 }
-                progress.did(turnSeconds);
+                progress.did(roundSeconds / turns);
             }
             Collections.rotate(turned, -1);
         }
         progress.end();
+    }
+
+    private void load(CloudReport report, String column, int rate, Duration time, long seed)
+            throws Exception {
+        System.gc(); // a collection during the load would also stop the link
+        Duration busy = Kernel.busy();
+        long began = System.nanoTime();
+        new CloudLoad(Objects.requireNonNull(columns.get(column)),
+                (of, millis) -> report.add(column, rate, of, millis)).run(rate, time, seed);
+        double available = (double) (System.nanoTime() - began) * Runtime.getRuntime().availableProcessors();
+        report.addBusy(column, rate, Kernel.busy().minus(busy).toNanos() / available);
     }
 }

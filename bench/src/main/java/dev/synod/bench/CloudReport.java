@@ -2,6 +2,7 @@ package dev.synod.bench;
 
 import dev.synod.bench.CloudLoad.Time;
 import java.util.ArrayList;
+import java.util.DoubleSummaryStatistics;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,13 @@ final class CloudReport {
 
     private record Series(String column, int rate, Time time) {}
 
+    private record Turns(String column, int rate) {}
+
     private final List<String> columns;
     private final double syncMillis;
     private final double roundTripMillis;
     private final Map<Series, List<Double>> values = new HashMap<>();
+    private final Map<Turns, DoubleSummaryStatistics> busy = new HashMap<>();
 
     CloudReport(List<String> columns, double syncMillis, double roundTripMillis) {
         this.columns = columns;
@@ -33,6 +37,11 @@ final class CloudReport {
 
     synchronized void add(String column, int rate, Time time, double millis) {
         values.computeIfAbsent(new Series(column, rate, time), _ -> new ArrayList<>()).add(millis);
+    }
+
+    /** Adds the part of all processors, from 0 to 1, that was busy during one turn. */
+    void addBusy(String column, int rate, double part) {
+        busy.computeIfAbsent(new Turns(column, rate), _ -> new DoubleSummaryStatistics()).accept(part);
     }
 
     /** The mean, the median or the 99th percentile; NaN without values. */
@@ -50,12 +59,26 @@ final class CloudReport {
         List<String> header = new ArrayList<>(List.of("", "limit"));
         header.addAll(columns);
         header.add("against the better peer");
-        return RATES.stream()
-                .map(rate -> new Report.Table("%s operations in a second, ms".formatted(rate), header,
-                        Stream.of(Quantity.MEAN, Quantity.P50, Quantity.P99)
-                                .flatMap(of -> Stream.of(Time.values()).map(time -> row(rate, time, of)))
-                                .toList()))
+        return RATES.stream().map(
+                rate -> new Report.Table("%s operations in a second, ms".formatted(rate), header, rows(rate)))
                 .toList();
+    }
+
+    private List<List<String>> rows(int rate) {
+        Stream<List<String>> times = Stream.of(Quantity.MEAN, Quantity.P50, Quantity.P99)
+                .flatMap(of -> Stream.of(Time.values()).map(time -> row(rate, time, of)));
+        return Stream.concat(times, Stream.of(busyRow(rate))).toList();
+    }
+
+    /** Near 100 %, the times show how long processes wait for a processor. */
+    private List<String> busyRow(int rate) {
+        List<String> cells = new ArrayList<>(List.of("use of all processors, %", "–"));
+        for (String column : columns) {
+            DoubleSummaryStatistics turns = busy.get(new Turns(column, rate));
+            cells.add(turns == null ? "–" : Long.toString(Math.round(100 * turns.getAverage())));
+        }
+        cells.add("–");
+        return cells;
     }
 
     private List<String> row(int rate, Time time, Quantity quantity) {

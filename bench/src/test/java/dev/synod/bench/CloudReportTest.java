@@ -30,6 +30,15 @@ final class CloudReportTest {
     }
 
     @Test
+    void theUseOfTheProcessorsIsTheMeanOfTheTurnsAtThatRate() {
+        report.addBusy("etcd", 20, 0.4);
+        report.addBusy("etcd", 20, 0.6);
+        report.addBusy("etcd", 200, 1);
+        assertThat(report.tables().getFirst().rows())
+                .contains(List.of("use of all processors, %", "–", "–", "50", "–", "–"));
+    }
+
+    @Test
     void theBarsOfTheChartHaveOneScale() {
         assertThat(report.chart()).containsSubsequence("a write", "Synod", "width=\"150\"", "etcd",
                 "width=\"300\"", "ZooKeeper", "width=\"360\"");
