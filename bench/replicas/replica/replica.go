@@ -31,7 +31,7 @@ func Run(campaign Campaign) {
 		running.Add(1)
 		go func() {
 			defer running.Done()
-			if err := campaign(ctx, *election+"-"+strconv.Itoa(i), strconv.Itoa(os.Getpid()), work(i)); err != nil {
+			if err := campaign(ctx, *election+"-"+strconv.Itoa(i), strconv.Itoa(os.Getpid()), Work(i)); err != nil {
 				log.Fatal(err)
 			}
 		}()
@@ -40,10 +40,11 @@ func Run(campaign Campaign) {
 	running.Wait()
 }
 
-func work(election int) func(context.Context) {
+// Work returns a block that prints "leads" and "stops" with the number of its election, shard or lock.
+func Work(number int) func(context.Context) {
 	return func(ctx context.Context) {
-		fmt.Println("leads", election, time.Now().UnixMicro())
+		fmt.Println("leads", number, time.Now().UnixMicro())
 		<-ctx.Done()
-		fmt.Println("stops", election, time.Now().UnixMicro())
+		fmt.Println("stops", number, time.Now().UnixMicro())
 	}
 }

@@ -10,6 +10,7 @@ enum Document {
     CLOUD("<!-- summary: bench/run --cloud --write-docs -->\n"),
     COLD("<!-- summary: bench/run --cold --write-docs -->\n"),
     LEASE("<!-- summary: bench/run --lease --write-docs -->\n"),
+    GROUPS("<!-- summary: bench/run --groups --write-docs -->\n"),
     SLOW("<!-- summary: bench/run --slow --write-docs -->\n");
 
     static final String END = "<!-- end of figures -->\n";

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** When the replicas of one election began and stopped to work as its leader. Thread-safe. */
+/** When replicas began and stopped to work as the leader of one election or shard. Thread-safe. */
 final class Leaderships {
     private record Event(int replica, boolean leads, long micros) {}
 
@@ -54,18 +54,23 @@ final class Leaderships {
 
     /** The sum of the gaps between two leaders that have begun at this time or later. */
     synchronized double secondsWithoutLeader(long sinceMicros) {
-        long sum = 0;
+        return gaps(sinceMicros).stream().mapToDouble(Double::doubleValue).sum();
+    }
+
+    /** The seconds of each of these gaps. */
+    synchronized List<Double> gaps(long sinceMicros) {
+        List<Double> gaps = new ArrayList<>();
         Event last = null; // the beginning or the end of the latest leadership
         for (Event event : events) {
             if (event.leads()) {
                 if (last != null && !last.leads() && last.micros() >= sinceMicros) {
-                    sum += event.micros() - last.micros();
+                    gaps.add((event.micros() - last.micros()) / 1e6);
                 }
                 last = event;
             } else if (last != null && last.leads() && last.replica() == event.replica()) {
                 last = event;
             }
         }
-        return sum / 1e6;
+        return gaps;
     }
 }

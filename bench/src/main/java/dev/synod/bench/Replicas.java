@@ -10,6 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Three processes of an application in {@code bench/replicas} that stand in the same elections. */
 final class Replicas implements AutoCloseable {
@@ -44,10 +45,16 @@ final class Replicas implements AutoCloseable {
     }
 
     private ProcessHandle start(int replica) throws IOException {
+        return launch(command, agents.isEmpty() ? null : agents.get(replica), log, replica, elections);
+    }
+
+    /** Starts a program of {@code bench/replicas}, and records its lines under the number {@code replica}. */
+    static ProcessHandle launch(List<String> command, @Nullable SidecarProcess agent, Path log, int replica,
+            List<Leaderships> elections) throws IOException {
         var builder =
                 new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        if (!agents.isEmpty()) {
-            builder.environment().put("SYNOD_ENDPOINT", agents.get(replica).endpoint());
+        if (agent != null) {
+            builder.environment().put("SYNOD_ENDPOINT", agent.endpoint());
         }
         Process process = builder.start();
         Thread.ofPlatform().daemon().start(() -> process.inputReader().lines().forEach(line -> {

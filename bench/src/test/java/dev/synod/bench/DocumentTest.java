@@ -31,9 +31,11 @@ final class DocumentTest {
         Path copy = Files.copy(PAGE, folder.resolve("page.md"));
         Document.SUMMARY.replace(copy, "ten\n");
         Document.LEASE.replace(copy, "two\n");
+        Document.GROUPS.replace(copy, "five\n");
         Document.SLOW.replace(copy, "six\n");
         assertThat(Files.readString(copy)).contains(Document.SUMMARY.firstLine + "ten\n" + Document.END,
                 Document.LEASE.firstLine + "two\n" + Document.END,
+                Document.GROUPS.firstLine + "five\n" + Document.END,
                 Document.SLOW.firstLine + "six\n" + Document.END);
     }
 }

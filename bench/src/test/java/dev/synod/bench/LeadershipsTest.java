@@ -48,5 +48,6 @@ final class LeadershipsTest {
             leaderships.add(0, false, begins + 9 * SECOND);
         }
         assertThat(leaderships.secondsWithoutLeader(10 * SECOND)).isEqualTo(2);
+        assertThat(leaderships.gaps(10 * SECOND)).containsExactly(1.0, 1.0);
     }
 }

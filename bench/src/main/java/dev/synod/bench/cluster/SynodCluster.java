@@ -221,6 +221,11 @@ public final class SynodCluster implements Cluster {
         return counters;
     }
 
+    /** The number of entries of the log that a member knows to be decided. */
+    public long writes(int member) {
+        return members.get(member).status().getDecidedIndex();
+    }
+
     /** With zones, the number of agents that have sent most of their bytes to the member of their zone. */
     public int nearAgents() throws IOException {
         int near = 0;
