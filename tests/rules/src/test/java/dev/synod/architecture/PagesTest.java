@@ -87,7 +87,7 @@ final class PagesTest {
         }
     }
 
-    /** The files replace only the placeholders for the reader's image and script. */
+    /** The files replace only the placeholders for the reader's image and programs. */
     @Test
     void theReadmeLinksToAFileWithTheLinesOfEachManifest() throws IOException {
         String readme = Files.readString(TREE.resolve("README.md"));
@@ -97,7 +97,7 @@ final class PagesTest {
         assertThat(files).isNotEmpty().hasSameSizeAs(manifests);
         for (int i = 0; i < files.size(); i++) {
             List<String> lines = manifests.get(i).lines()
-                    .filter(line -> !line.contains("example.com") && !line.contains("migrate.sh")).toList();
+                    .filter(line -> !line.contains("example.com") && !line.contains("./")).toList();
             assertThat(Files.readAllLines(TREE.resolve(files.get(i)))).as(files.get(i))
                     .containsSubsequence(lines).noneMatch(line -> line.contains("example.com"));
         }

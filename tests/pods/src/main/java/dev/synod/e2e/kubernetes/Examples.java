@@ -83,10 +83,14 @@ public final class Examples {
     }
 
     private List<HasMetadata> load(String file, UnaryOperator<String> change) {
+        return client().load(new ByteArrayInputStream(text(file, change).getBytes(StandardCharsets.UTF_8)))
+                .items();
+    }
+
+    /** The changed text of a file, with the tested image of the sidecar. */
+    static String text(String file, UnaryOperator<String> change) {
         try {
-            String text = change.apply(Files.readString(FOLDER.resolve(file)))
-                    .replaceAll(IMAGE, Stage.sidecarImage());
-            return client().load(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8))).items();
+            return change.apply(Files.readString(FOLDER.resolve(file))).replaceAll(IMAGE, Stage.sidecarImage());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -16,7 +16,7 @@ public final class ReadmeManifests {
 
     /** Reads the README. */
     public ReadmeManifests() {
-        assertThat(manifests).hasSize(4);
+        assertThat(manifests).hasSize(5);
     }
 
     /** The cluster {@code shared}. */
@@ -37,6 +37,11 @@ public final class ReadmeManifests {
     /** The Job {@code migrate}, which writes the key {@code migrated} under a lock. */
     public String migrate() {
         return manifest(3);
+    }
+
+    /** The Deployment of the group {@code orders}. The README has only its command, so this is its file. */
+    public String orders() {
+        return Examples.text("readme/group.yaml", text -> text);
     }
 
     private String manifest(int index) {

@@ -7,6 +7,7 @@ import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.ReadmeManifests;
 import dev.synod.e2e.kubernetes.Waiting;
 import java.time.Duration;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -63,5 +64,22 @@ final class ReadmeScenario extends InstalledScenario {
         type(KUBECTL + "wait --for=condition=Complete job/migrate --timeout=5m");
 
         assertThat(type(KUBECTL + "exec shared-0 -c synod -- synodctl kv get migrated")).contains("yes");
+    }
+
+    @Test
+    void eachReplicaOfTheGroupRunsHalfOfTheShards() {
+        apply(readme.orders());
+        type(KUBECTL + "rollout status deployment/orders --timeout=5m");
+        String synodctl = KUBECTL + "exec shared-0 -c synod -- synodctl ";
+        String logs = KUBECTL + "logs -l app=orders -c app --tail=-1 --prefix";
+
+        // Each process prints the keys that are written after its start.
+        Waiting.until("four processes to print a key", PATIENCE, () -> {
+            String key = "orders/" + UUID.randomUUID();
+            type(synodctl + "kv put " + key + " new");
+            return type(logs).lines().filter(line -> line.contains(key)).count() == 4;
+        }, () -> run(logs).out());
+
+        awaitSuccess(synodctl + "group list | grep -E 'orders +2 +4 +2 +ok'");
     }
 }
