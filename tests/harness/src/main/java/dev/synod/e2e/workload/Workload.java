@@ -18,7 +18,8 @@ import java.util.Map;
  * <p>In addition to the environment variables of the client, it reads {@code SYNOD_WORKLOAD_RATE}, the
  * operations on values per second (1 to 500, default 5; operations on locks and elections are not included),
  * {@code SYNOD_WORKLOAD_SECONDS}, the running time (default: until SIGTERM), and {@code SYNOD_WORKLOAD_KEEP}:
- * if it is {@code true}, the workload also keeps a lock.
+ * if it is {@code true}, the workload also keeps a lock. With {@code SYNOD_WORKLOAD_SHARDS}, it joins a group
+ * with this number of shards instead of using values, locks and an election.
  */
 public final class Workload {
     /** The exit status after a signal before the first line, as for a JVM without a shutdown hook. */
@@ -35,9 +36,11 @@ public final class Workload {
         Map<String, String> environment = System.getenv();
         int rate;
         int seconds;
+        int shards;
         try {
             rate = number(environment, "SYNOD_WORKLOAD_RATE", 5, 500);
             seconds = number(environment, "SYNOD_WORKLOAD_SECONDS", Integer.MAX_VALUE, Integer.MAX_VALUE);
+            shards = number(environment, "SYNOD_WORKLOAD_SHARDS", 0, 1_024);
         } catch (IllegalArgumentException wrong) {
             System.err.println("workload: " + wrong.getMessage());
             System.exit(USAGE);
@@ -54,7 +57,11 @@ public final class Workload {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(begun), "workload-end"));
         synchronized (begun) {
             Application application = new Application(pod(environment), rate, out::println);
-            application.useJavaClient(Coordination::builder);
+            if (shards == 0) {
+                application.useJavaClient(Coordination::builder);
+            } else {
+                application.shareShards(Coordination::builder, shards);
+            }
             if (Boolean.parseBoolean(environment.get("SYNOD_WORKLOAD_KEEP"))) {
                 application.keepALock(Coordination::builder);
             }

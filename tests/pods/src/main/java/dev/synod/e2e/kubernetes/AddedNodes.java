@@ -24,6 +24,18 @@ public final class AddedNodes implements AutoCloseable {
         this.options = List.of(options);
     }
 
+    /** The field that spreads the pods of one version with this label {@code app} evenly over the nodes. */
+    public static String spread(String app) {
+        return """
+                topologySpreadConstraints:
+                  - maxSkew: 1
+                    topologyKey: kubernetes.io/hostname
+                    whenUnsatisfiable: DoNotSchedule
+                    labelSelector: {matchLabels: {app: %s}}
+                    matchLabelKeys: [pod-template-hash]
+                """.formatted(app);
+    }
+
     /** Adds all nodes, and loads these images, such as {@code sidecar}. */
     public void add(String... images) {
         switchOn(ALL);

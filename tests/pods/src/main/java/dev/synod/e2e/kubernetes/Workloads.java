@@ -27,9 +27,8 @@ public final class Workloads {
                 imagePullPolicy: IfNotPresent
                 env:
                   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-                  - {name: SYNOD_WORKLOAD_SECONDS, value: "%s"}
                   - {name: SYNOD_WORKLOAD_RATE, value: "%d"}
-                  - {name: SYNOD_WORKLOAD_KEEP, value: "%b"}
+                  - {name: %s, value: "%s"}
                 resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 192Mi}}
                 securityContext:
                   allowPrivilegeEscalation: false
@@ -37,11 +36,18 @@ public final class Workloads {
                   capabilities: {drop: [ALL]}
             """;
 
+    private static final String KEEP = "SYNOD_WORKLOAD_KEEP";
+    private static final String ONE_UNAVAILABLE = "{rollingUpdate: {maxUnavailable: 1}}";
+
     private Workloads() {}
+
+    private static String pod(String variable, Object value) {
+        return POD.formatted(RATE, variable, value);
+    }
 
     /** The part of the spec of a cluster. The workload runs until its pod is deleted. */
     static String template() {
-        return "template:\n  spec:\n" + POD.formatted("", RATE, false).indent(4);
+        return "template:\n  spec:\n" + pod(KEEP, false).indent(4);
     }
 
     /** A Job with this number of pods, which work for this number of seconds. */
@@ -60,12 +66,12 @@ public final class Workloads {
                       labels: {app: workload}
                     spec:
                       restartPolicy: Never
-                """.formatted(pods, pods) + POD.formatted(seconds, RATE, false).indent(6);
+                """.formatted(pods, pods) + pod("SYNOD_WORKLOAD_SECONDS", seconds).indent(6);
     }
 
     /** A Deployment with one pod, which gets its agent from the label with this binding. */
     public static String labelled(String name, String binding) {
-        return deployment(name, 1, ", synod.dev/inject: " + binding, POD.formatted("", RATE, false));
+        return deployment(name, 1, ONE_UNAVAILABLE, ", synod.dev/inject: " + binding, pod(KEEP, false));
     }
 
     /**
@@ -75,8 +81,8 @@ public final class Workloads {
      * @param more more fields of the pods, as YAML
      */
     public static String keepers(int pods, String binding, String more) {
-        return deployment("keeper", pods, binding.isEmpty() ? "" : ", synod.dev/inject: " + binding,
-                POD.formatted("", RATE, true) + more + """
+        return deployment("keeper", pods, ONE_UNAVAILABLE,
+                binding.isEmpty() ? "" : ", synod.dev/inject: " + binding, pod(KEEP, true) + more + """
                         affinity:
                           podAntiAffinity:
                             requiredDuringSchedulingIgnoredDuringExecution:
@@ -85,7 +91,17 @@ public final class Workloads {
                         """);
     }
 
-    private static String deployment(String name, int pods, String labels, String pod) {
+    /**
+     * A Deployment with the default strategy, whose pods only share the shards of a group.
+     *
+     * @param more more fields of the pods, as YAML
+     */
+    public static String group(String name, int pods, int shards, String binding, String more) {
+        return deployment(name, pods, "{}", ", synod.dev/inject: " + binding,
+                pod("SYNOD_WORKLOAD_SHARDS", shards) + more);
+    }
+
+    private static String deployment(String name, int pods, String strategy, String labels, String pod) {
         return """
                 apiVersion: apps/v1
                 kind: Deployment
@@ -93,14 +109,14 @@ public final class Workloads {
                   name: %s
                 spec:
                   replicas: %d
-                  strategy: {rollingUpdate: {maxUnavailable: 1}}
+                  strategy: %s
                   selector:
                     matchLabels: {app: workload}
                   template:
                     metadata:
                       labels: {app: workload%s}
                     spec:
-                """.formatted(name, pods, labels) + pod.indent(6);
+                """.formatted(name, pods, strategy, labels) + pod.indent(6);
     }
 
     /** Adds an agent to the pods in a manifest with synodctl inject. */

@@ -42,14 +42,7 @@ final class LeaderServiceScenario extends InstalledScenario {
     /** MariaDB would have blocked a check that connects after 100 s. */
     private static final Duration STANDBY_TIME = Duration.ofMinutes(5);
     private static final String KUBECTL = "kubectl -n billing ";
-    private static final String POD = AddedNodes.PLACEMENT + """
-            topologySpreadConstraints:
-              - maxSkew: 1
-                topologyKey: kubernetes.io/hostname
-                whenUnsatisfiable: DoNotSchedule
-                labelSelector: {matchLabels: {app: web}}
-                matchLabelKeys: [pod-template-hash]
-            """;
+    private static final String POD = AddedNodes.PLACEMENT + AddedNodes.spread("web");
 
     private AddedNodes nodes;
     private WebExample web;
