@@ -226,8 +226,8 @@ const (
 	// FAILED_PRECONDITION: the session ended while the call was waiting, or its claim was broken, cancelled or
 	// resigned (cause).
 	ErrorReason_ERROR_REASON_CLAIM_LOST ErrorReason = 31
-	// FAILED_PRECONDITION: the lock is in use as another kind of lock (mutex or semaphore), or with another
-	// number of permits.
+	// FAILED_PRECONDITION: the lock is in use as another kind of lock (mutex or semaphore). Below level 6 of
+	// the data formats, also if it is in use with another number of permits.
 	ErrorReason_ERROR_REASON_LOCK_KIND_MISMATCH ErrorReason = 32
 	// FAILED_PRECONDITION: the claimant holds or waits for the lock in another mode; there is no upgrade.
 	ErrorReason_ERROR_REASON_LOCK_MODE_MISMATCH ErrorReason = 33

@@ -85,7 +85,7 @@ type LockHolder struct {
 	Claimant *Claimant `protobuf:"bytes,1,opt,name=claimant,proto3" json:"claimant,omitempty"`
 	// How it holds the lock.
 	Mode LockMode `protobuf:"varint,2,opt,name=mode,proto3,enum=synod.coordination.v1.LockMode" json:"mode,omitempty"`
-	// The number of permits of the semaphore; 1 for EXCLUSIVE, 0 (unlimited) for SHARED.
+	// The number of permits that this holder asked with; 1 for EXCLUSIVE, 0 (unlimited) for SHARED.
 	MaxHolders int32 `protobuf:"varint,3,opt,name=max_holders,json=maxHolders,proto3" json:"max_holders,omitempty"`
 	// The fencing token of this grant.
 	FencingToken  int64 `protobuf:"varint,4,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`

@@ -96,8 +96,9 @@ type AcquireLockRequest struct {
 	OwnerId string `protobuf:"bytes,5,opt,name=owner_id,json=ownerId,proto3" json:"owner_id,omitempty"`
 	// Unspecified means EXCLUSIVE.
 	Mode LockMode `protobuf:"varint,6,opt,name=mode,proto3,enum=synod.coordination.v1.LockMode" json:"mode,omitempty"`
-	// The number of permits of the semaphore, 1 to 65,536, which must be the same in all requests; 0 for other
-	// locks.
+	// The number of permits of the semaphore, 1 to 65,536; 0 for other locks. If requests differ, the
+	// smallest number of the holders applies. Below level 6 of the data formats, a request with another number
+	// than the holders fails with LOCK_KIND_MISMATCH.
 	MaxHolders int32 `protobuf:"varint,7,opt,name=max_holders,json=maxHolders,proto3" json:"max_holders,omitempty"`
 	// What to do if the lock is not free. Unset means no_wait.
 	//

@@ -68,7 +68,7 @@ func (x *GetOverviewRequest) GetPrefix() string {
 	return ""
 }
 
-// An overview at one revision. Each list has at most 2,000 items, and all together have about 1 MiB at most.
+// An overview at one revision. Each list has at most 2,000 items, and all together have about 1.5 MiB at most.
 type GetOverviewResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The revision at which the state was read.
@@ -79,7 +79,7 @@ type GetOverviewResponse struct {
 	ClusterName string `protobuf:"bytes,3,opt,name=cluster_name,json=clusterName,proto3" json:"cluster_name,omitempty"`
 	// The voters, followed by the observers.
 	Members []*GetOverviewResponse_Member `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
-	// The locks in use, sorted by name.
+	// The locks in use, sorted by name, except for those of groups.
 	Locks []*GetOverviewResponse_Entry `protobuf:"bytes,5,rep,name=locks,proto3" json:"locks,omitempty"`
 	// Whether there are further locks. Use a prefix to see them.
 	MoreLocks bool `protobuf:"varint,6,opt,name=more_locks,json=moreLocks,proto3" json:"more_locks,omitempty"`
@@ -94,14 +94,20 @@ type GetOverviewResponse struct {
 	// True if the sessions are left out, because the client does not have the right to administer.
 	SessionsDenied bool `protobuf:"varint,11,opt,name=sessions_denied,json=sessionsDenied,proto3" json:"sessions_denied,omitempty"`
 	// The last handovers that the answering member has applied, the newest first: up to 100 in which locks were granted
-	// or released, and up to 100 others.
+	// or released, and up to 100 others. Those of groups are left out.
 	Handovers []*GetOverviewResponse_Handover `protobuf:"bytes,12,rep,name=handovers,proto3" json:"handovers,omitempty"`
 	// The jobs, sorted by namespace and name; none before release 0.4.0.
 	Jobs []*Job `protobuf:"bytes,13,rep,name=jobs,proto3" json:"jobs,omitempty"`
 	// Whether there are further jobs.
-	MoreJobs      bool `protobuf:"varint,14,opt,name=more_jobs,json=moreJobs,proto3" json:"more_jobs,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	MoreJobs bool `protobuf:"varint,14,opt,name=more_jobs,json=moreJobs,proto3" json:"more_jobs,omitempty"`
+	// The groups, sorted by namespace and name, without the values and the previous shards of their replicas.
+	Groups []*Group `protobuf:"bytes,15,rep,name=groups,proto3" json:"groups,omitempty"`
+	// Whether there are further groups.
+	MoreGroups bool `protobuf:"varint,16,opt,name=more_groups,json=moreGroups,proto3" json:"more_groups,omitempty"`
+	// Whether the member knows groups; false before release 0.8.0.
+	GroupsSupported bool `protobuf:"varint,17,opt,name=groups_supported,json=groupsSupported,proto3" json:"groups_supported,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *GetOverviewResponse) Reset() {
@@ -228,6 +234,27 @@ func (x *GetOverviewResponse) GetJobs() []*Job {
 func (x *GetOverviewResponse) GetMoreJobs() bool {
 	if x != nil {
 		return x.MoreJobs
+	}
+	return false
+}
+
+func (x *GetOverviewResponse) GetGroups() []*Group {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetMoreGroups() bool {
+	if x != nil {
+		return x.MoreGroups
+	}
+	return false
+}
+
+func (x *GetOverviewResponse) GetGroupsSupported() bool {
+	if x != nil {
+		return x.GroupsSupported
 	}
 	return false
 }
@@ -449,7 +476,7 @@ type GetOverviewResponse_Entry struct {
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
 	// How a lock is held; not set for an election.
 	Mode LockMode `protobuf:"varint,2,opt,name=mode,proto3,enum=synod.coordination.v1.LockMode" json:"mode,omitempty"`
-	// As in LockHolder; not set for an election.
+	// The smallest max_holders of the holders, as in LockHolder; not set for an election.
 	MaxHolders int32 `protobuf:"varint,3,opt,name=max_holders,json=maxHolders,proto3" json:"max_holders,omitempty"`
 	// The first 16 holders, or the leader.
 	Holders []*GetOverviewResponse_Grant `protobuf:"bytes,4,rep,name=holders,proto3" json:"holders,omitempty"`
@@ -646,9 +673,9 @@ var File_synod_coordination_v1_overview_service_proto protoreflect.FileDescripto
 
 const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
-	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
+	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x9a\x0e\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x9c\x0f\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -665,7 +692,11 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\x0fsessions_denied\x18\v \x01(\bR\x0esessionsDenied\x12Q\n" +
 	"\thandovers\x18\f \x03(\v23.synod.coordination.v1.GetOverviewResponse.HandoverR\thandovers\x12.\n" +
 	"\x04jobs\x18\r \x03(\v2\x1a.synod.coordination.v1.JobR\x04jobs\x12\x1b\n" +
-	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x1a\xa8\x01\n" +
+	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x124\n" +
+	"\x06groups\x18\x0f \x03(\v2\x1c.synod.coordination.v1.GroupR\x06groups\x12\x1f\n" +
+	"\vmore_groups\x18\x10 \x01(\bR\n" +
+	"moreGroups\x12)\n" +
+	"\x10groups_supported\x18\x11 \x01(\bR\x0fgroupsSupported\x1a\xa8\x01\n" +
 	"\x06Member\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x02 \x01(\bR\x05voter\x12\x16\n" +
@@ -724,11 +755,12 @@ var file_synod_coordination_v1_overview_service_proto_goTypes = []any{
 	(*GetOverviewResponse_Handover)(nil), // 6: synod.coordination.v1.GetOverviewResponse.Handover
 	(*Session)(nil),                      // 7: synod.coordination.v1.Session
 	(*Job)(nil),                          // 8: synod.coordination.v1.Job
-	(*durationpb.Duration)(nil),          // 9: google.protobuf.Duration
-	(*Claimant)(nil),                     // 10: synod.coordination.v1.Claimant
-	(LockMode)(0),                        // 11: synod.coordination.v1.LockMode
-	(ClaimKind)(0),                       // 12: synod.coordination.v1.ClaimKind
-	(Cause)(0),                           // 13: synod.coordination.v1.Cause
+	(*Group)(nil),                        // 9: synod.coordination.v1.Group
+	(*durationpb.Duration)(nil),          // 10: google.protobuf.Duration
+	(*Claimant)(nil),                     // 11: synod.coordination.v1.Claimant
+	(LockMode)(0),                        // 12: synod.coordination.v1.LockMode
+	(ClaimKind)(0),                       // 13: synod.coordination.v1.ClaimKind
+	(Cause)(0),                           // 14: synod.coordination.v1.Cause
 }
 var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
@@ -737,24 +769,25 @@ var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
 	7,  // 3: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
 	6,  // 4: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
 	8,  // 5: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
-	9,  // 6: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
-	10, // 7: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
-	3,  // 8: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	11, // 9: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
-	4,  // 10: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
-	10, // 11: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
-	12, // 12: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
-	3,  // 13: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	10, // 14: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
-	13, // 15: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
-	10, // 16: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
-	0,  // 17: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
-	1,  // 18: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
-	18, // [18:19] is the sub-list for method output_type
-	17, // [17:18] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	9,  // 6: synod.coordination.v1.GetOverviewResponse.groups:type_name -> synod.coordination.v1.Group
+	10, // 7: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
+	11, // 8: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
+	3,  // 9: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	12, // 10: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
+	4,  // 11: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
+	11, // 12: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
+	13, // 13: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
+	3,  // 14: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	11, // 15: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
+	14, // 16: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
+	11, // 17: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
+	0,  // 18: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
+	1,  // 19: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
+	19, // [19:20] is the sub-list for method output_type
+	18, // [18:19] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_overview_service_proto_init() }
@@ -763,6 +796,7 @@ func file_synod_coordination_v1_overview_service_proto_init() {
 		return
 	}
 	file_synod_coordination_v1_common_proto_init()
+	file_synod_coordination_v1_group_proto_init()
 	file_synod_coordination_v1_job_proto_init()
 	file_synod_coordination_v1_lock_proto_init()
 	file_synod_coordination_v1_session_proto_init()

@@ -29,9 +29,9 @@ const (
 // Shows people what happens in a cluster, as synodctl ui does. Programs must not base decisions on it, because it may
 // be incomplete or outdated. Sidecars before release 0.3.0 do not have this service.
 type OverviewServiceClient interface {
-	// Returns the members, and the locks, elections, jobs and recent handovers of all namespaces that the client may
-	// read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no values,
-	// and of the labels of a claimant only "pod" and "synod.dev/namespace".
+	// Returns the members, and the locks, elections, jobs, groups and recent handovers of all namespaces that the
+	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no
+	// values, and of the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(ctx context.Context, in *GetOverviewRequest, opts ...grpc.CallOption) (*GetOverviewResponse, error)
 }
 
@@ -60,9 +60,9 @@ func (c *overviewServiceClient) GetOverview(ctx context.Context, in *GetOverview
 // Shows people what happens in a cluster, as synodctl ui does. Programs must not base decisions on it, because it may
 // be incomplete or outdated. Sidecars before release 0.3.0 do not have this service.
 type OverviewServiceServer interface {
-	// Returns the members, and the locks, elections, jobs and recent handovers of all namespaces that the client may
-	// read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no values,
-	// and of the labels of a claimant only "pod" and "synod.dev/namespace".
+	// Returns the members, and the locks, elections, jobs, groups and recent handovers of all namespaces that the
+	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no
+	// values, and of the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(context.Context, *GetOverviewRequest) (*GetOverviewResponse, error)
 	mustEmbedUnimplementedOverviewServiceServer()
 }
