@@ -36,6 +36,8 @@ final class GroupClient implements GroupOwner {
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final CallError NO_WATCH =
             new CallError("RESOURCE_EXHAUSTED", "OVERLOADED", "", false, null);
+    private static final CallError UNANSWERED =
+            new CallError("UNAVAILABLE", "SIDECAR_UNAVAILABLE", "", true, null);
 
     private final Pods pods;
     private final GroupPods group;
@@ -151,9 +153,18 @@ final class GroupClient implements GroupOwner {
 
     @Override
     public Runnable send(Claim.Call call, GroupLock lock) {
-        return lock.isShared()
-                ? Worker.sendShared(session, call, nameOf(lock), claimant)
-                : Worker.send(session, call, Domain.LOCK, nameOf(lock), claimant);
+        if (!lock.isShared()) {
+            return Worker.send(session, call, Domain.LOCK, nameOf(lock), claimant);
+        }
+        if (pod.countDelayMillis == 0) {
+            return Worker.sendShared(session, call, nameOf(lock), claimant);
+        }
+        Runnable[] cancel = new Runnable[1];
+        cancel[0] = session.schedule(pod.countDelayMillis * MILLISECOND_NANOS,
+                () -> cancel[0] = Worker.sendShared(session, call, nameOf(lock), claimant));
+        pod.countDelayMillis = 0;
+        pod.isBlind = true;
+        return () -> cancel[0].run();
     }
 
     @Override
@@ -163,7 +174,12 @@ final class GroupClient implements GroupOwner {
                 ? new Operation.Delete(KeyRange.of(keyOf(claimant)))
                 : new Operation.Put(keyOf(claimant), record, claimant.session());
         var request = new Request(claimant.session(), write.requestId(), write.ackedBelow());
-        return session.commit(Command.Commit.of(request, operation), 0, committed -> {
+        Command.Commit commit = Command.Commit.of(request, operation);
+        if (record != null && pod.writesLate) {
+            after(pods.random().below(2_000), () -> session.commit(commit, 0, committed -> {}, error -> {}));
+            return session.schedule(0, () -> failed.accept(UNANSWERED));
+        }
+        return session.commit(commit, 0, committed -> {
             writtenRevision = committed.revision();
             stored.accept(writtenRevision);
         }, error -> {

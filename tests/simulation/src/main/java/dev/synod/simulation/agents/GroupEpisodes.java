@@ -40,6 +40,7 @@ final class GroupEpisodes {
         QUORUM_IS_LOST,
         ALL_SESSIONS_BREAK,
         POD_CANNOT_WATCH,
+        RECORD_IS_DELETED,
         STATE_IS_FULL,
         ALL_PODS_LEAVE;
 
@@ -51,6 +52,7 @@ final class GroupEpisodes {
     private final Pods pods;
     private final GroupPods group;
     private final MoveOracle moves;
+    private final Pod administrator;
     private final StateFiller filler;
     private boolean isFilling;
     private int shardCount;
@@ -60,8 +62,9 @@ final class GroupEpisodes {
         this.pods = pods;
         this.group = group;
         this.moves = group.moves();
+        this.administrator = pods.newPod("administrator");
         // With so many namespaces, the group exceeds its share for values, but not that for locks.
-        this.filler = new StateFiller(pods, promises, pods.newPod("filler"), 128, 1);
+        this.filler = new StateFiller(pods, promises, administrator, 128, 1);
     }
 
     /** The names under which the episodes are counted. */
@@ -110,7 +113,14 @@ final class GroupEpisodes {
                 group.staying().forEach(GroupPod::sessionEnded);
                 awaitReturn();
             }
-            case POD_CANNOT_WATCH -> blind(pod);
+            case POD_CANNOT_WATCH -> {
+                GroupPod added = start();
+                after(3_000, () -> leaveBeside(added, pod));
+            }
+            case RECORD_IS_DELETED -> {
+                group.deleteAnyRecord(administrator);
+                finish(() -> moves.checkUndisturbed(block -> false));
+            }
             case STATE_IS_FULL -> failOverInFullState(pod);
             case ALL_PODS_LEAVE -> {
                 group.staying().forEach(group::stop);
@@ -125,7 +135,6 @@ final class GroupEpisodes {
             case POD_JOINS -> size < PODS_MAX;
             case POD_LEAVES, POD_DIES -> size > 2;
             case BLOCK_IS_STUCK -> size < PODS_MAX && maxShards == 0 && shardCount > size;
-            case POD_CANNOT_WATCH -> size > 2 && maxShards == 0;
             default -> true;
         };
     }
@@ -138,7 +147,8 @@ final class GroupEpisodes {
 
     private void found() {
         shardCount = 2 + pods.random().below(pods.random().chance(0.95) ? 12 : 30);
-        maxShards = pods.random().chance(0.8) ? 0 : 1 + pods.random().below(4);
+        // With this limit, three or four pods are just enough.
+        maxShards = pods.random().chance(0.7) ? 0 : Math.ceilDiv(shardCount, 3 + pods.random().below(2));
         moves.beginEpisode(List.of());
         for (long left = pods.random().between(2, 4); left > 0; left--) {
             after(pods.random().below(500), this::start);
@@ -196,13 +206,14 @@ final class GroupEpisodes {
     }
 
     /** The shards that the plan gives to a pod that cannot see it go to others. */
-    private void blind(GroupPod pod) {
-        pod.isBlind = true;
-        group.stop(pods.any(group.staying().stream().filter(other -> other != pod).toList()));
+    private void leaveBeside(GroupPod blind, GroupPod leaving) {
+        blind.isBlind = true;
+        group.stop(leaving);
         after(2 * OVERDUE_MILLIS, () -> {
             moves.checkSingleMoves(OVERDUE_MILLIS + AT_ONCE_MILLIS);
-            require(group.blocks().size() == shardCount, "group-late", "only these run: " + group.blocks());
-            pod.isBlind = false;
+            require(maxShards != 0 || group.blocks().size() == shardCount, "group-late",
+                    "only these run: " + group.blocks());
+            blind.isBlind = false;
             finish(() -> {});
         });
     }

@@ -3,8 +3,6 @@ package dev.synod.simulation.agents;
 import dev.synod.group.BlockEnd;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.state.Command;
-import dev.synod.state.KeyRange;
-import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +21,7 @@ final class GroupFaults {
         POD_CRASHES_IN_A_LOOP,
         POD_CANNOT_WATCH,
         NUMBER_CHANGES,
+        TWO_NUMBERS_RACE,
         BLOCK_ENDS,
         LOCK_IS_BROKEN,
         RECORD_IS_DELETED;
@@ -39,6 +38,7 @@ final class GroupFaults {
     private final boolean hasLimits;
     private final boolean hasFailures;
     private final boolean breaksLocks;
+    private final boolean hasRaces;
     private int shardCount;
 
     GroupFaults(Pods pods, GroupPods group) {
@@ -49,6 +49,7 @@ final class GroupFaults {
         this.hasLimits = pods.random().chance(0.4);
         this.hasFailures = pods.random().chance(0.3);
         this.breaksLocks = pods.random().chance(0.4);
+        this.hasRaces = pods.random().chance(0.4);
         this.shardCount = anyCount();
     }
 
@@ -113,6 +114,7 @@ final class GroupFaults {
             case POD_IS_REPLACED -> replace(pod);
             case POD_STOPS_AT_ONCE -> {
                 GroupPod brief = start();
+                brief.writesLate = pods.random().chance(0.5);
                 pods.after(pods.random().below(1_500), () -> group.stop(brief));
             }
             case POD_CRASHES_IN_A_LOOP -> crash(3);
@@ -124,6 +126,11 @@ final class GroupFaults {
                 shardCount = anyCount();
                 group.staying().stream().filter(old -> pods.random().chance(0.6)).forEach(this::replace);
             }
+            case TWO_NUMBERS_RACE -> {
+                if (hasRaces) {
+                    race();
+                }
+            }
             case BLOCK_ENDS ->
                     pod.blocks().stream().findFirst().ifPresent(block -> block.endAfter(0, anyEnd()));
             case LOCK_IS_BROKEN -> {
@@ -133,13 +140,7 @@ final class GroupFaults {
                             new Command.BreakLock(Request.NONE, pods.any(locks), 0, "a test"));
                 }
             }
-            case RECORD_IS_DELETED -> {
-                List<String> keys = group.oracle().keys();
-                if (!keys.isEmpty()) {
-                    var delete = new Operation.Delete(KeyRange.of(pods.any(keys)));
-                    pods.send(administrator, Command.Commit.of(Request.NONE, delete));
-                }
-            }
+            case RECORD_IS_DELETED -> group.deleteAnyRecord(administrator);
         }
     }
 
@@ -149,6 +150,21 @@ final class GroupFaults {
         }
         start();
         pods.after(pods.random().below(3_000), () -> group.stop(old));
+    }
+
+    /** A pod asks for the lock of its number, and another number begins before that request arrives. */
+    private void race() {
+        group.staying().forEach(group::stop);
+        GroupPod late = start();
+        late.countDelayMillis = pods.random().between(5_000, 10_000);
+        pods.after(12_000, () -> late.isBlind = false);
+        pods.after(1_500, () -> {
+            if (!pods.outside().isHealed()) {
+                shardCount = anyCount();
+                start();
+                start();
+            }
+        });
     }
 
     private void crash(int times) {

@@ -33,6 +33,10 @@ final class GroupPod implements SessionOwner {
     private boolean isLeaving;
     /** Whether its watches fail. */
     boolean isBlind;
+    /** Whether its records get an error at once, and still arrive later, as through a paused member. */
+    boolean writesLate;
+    /** How long its next request for the lock of its number is under way. Its watches fail from then on. */
+    long countDelayMillis;
 
     GroupPod(Pods pods, GroupPods group, PromiseOracle promises, String name, int shardCount, int maxShards) {
         this.pods = pods;

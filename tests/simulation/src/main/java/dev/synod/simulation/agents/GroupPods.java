@@ -6,6 +6,10 @@ import dev.synod.group.GroupOwner.Warning;
 import dev.synod.group.GroupReader;
 import dev.synod.group.Replica;
 import dev.synod.group.ReplicaState;
+import dev.synod.state.Command;
+import dev.synod.state.KeyRange;
+import dev.synod.state.Operation;
+import dev.synod.state.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -86,6 +90,15 @@ final class GroupPods {
         note(pod + " is killed");
         staying.remove(pod);
         pod.kill();
+    }
+
+    /** Anybody with the right to write can do that. */
+    void deleteAnyRecord(Pod client) {
+        List<String> keys = oracle.keys();
+        if (!keys.isEmpty()) {
+            var delete = new Operation.Delete(KeyRange.of(pods.any(keys)));
+            pods.send(client, Command.Commit.of(Request.NONE, delete));
+        }
     }
 
     private void note(String text) {
