@@ -44,7 +44,8 @@ public final class Owners {
     public Map<String, Integer> shares() {
         Map<String, Integer> shares = new TreeMap<>();
         shards.values().stream().map(tenures -> tenures.lastEntry().getValue())
-                .filter(last -> !last.held().over()).forEach(last -> shares.merge(last.pod(), 1, Integer::sum));
+                .filter(last -> !last.held().over())
+                .forEach(last -> shares.merge(last.pod(), 1, Integer::sum));
         return shares;
     }
 

@@ -90,7 +90,8 @@ public final class Examples {
     /** The changed text of a file, with the tested image of the sidecar. */
     static String text(String file, UnaryOperator<String> change) {
         try {
-            return change.apply(Files.readString(FOLDER.resolve(file))).replaceAll(IMAGE, Stage.sidecarImage());
+            return change.apply(Files.readString(FOLDER.resolve(file))).replaceAll(IMAGE,
+                    Stage.sidecarImage());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
