@@ -71,7 +71,9 @@ public final class Rights {
     public boolean allow(Verb verb, String namespace, String name) {
         int own = startOfOwnName(name);
         for (String prefix : prefixes[verb.ordinal()]) {
-            if (covers(prefix, namespace, name, 0) || own != 0 && covers(prefix, namespace, name, own)) {
+            if (covers(prefix, namespace, name, 0)
+                    || own != 0 && covers(prefix, namespace, name, own)
+                            && prefix.length() - namespace.length() - 1 <= lengthOfOwnName(name, own)) {
                 return true;
             }
         }
@@ -83,6 +85,12 @@ public final class Rights {
             return JobRecord.KEY_PREFIX.length();
         }
         return name.startsWith(GroupNames.PREFIX) ? GroupNames.PREFIX.length() : 0;
+    }
+
+    /** The part after the name of a group does not count, or a rule for "a/" would cover the group "a". */
+    private static int lengthOfOwnName(String name, int start) {
+        int slash = name.lastIndexOf('/');
+        return (name.startsWith(GroupNames.PREFIX) && slash >= start ? slash : name.length()) - start;
     }
 
     /**
