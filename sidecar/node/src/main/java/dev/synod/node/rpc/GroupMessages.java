@@ -5,6 +5,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.ShardSet;
+import dev.synod.group.GroupReader;
 import dev.synod.group.GroupSettings;
 import dev.synod.group.GroupView;
 import dev.synod.group.Plan;
@@ -12,6 +13,7 @@ import dev.synod.group.Replica;
 import dev.synod.group.ReplicaRecord;
 import dev.synod.group.ReplicaState;
 import dev.synod.group.ShardState;
+import dev.synod.state.StateMachine;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -21,10 +23,11 @@ import java.util.TreeMap;
 public final class GroupMessages {
     private GroupMessages() {}
 
-    /** Returns the message for a group with this name. */
-    public static Group message(GroupView view, String name) {
+    /** Reads the group that has the name {@code stored} with its namespace, and names it {@code shown}. */
+    public static Group read(StateMachine machine, String stored, String shown) {
+        GroupView view = GroupReader.read(machine, stored);
         var plan = new Plan(view);
-        Group.Builder group = Group.newBuilder().setName(name).setShards(plan.shardCount());
+        Group.Builder group = Group.newBuilder().setName(shown).setShards(plan.shardCount());
         view.replicas().forEach(replica -> group.addReplicas(message(replica)));
         var exceptions = new TreeMap<ShardState, ShardSet.Builder>(Comparator.reverseOrder());
         for (int shard = 0; shard < plan.shardCount(); shard++) {

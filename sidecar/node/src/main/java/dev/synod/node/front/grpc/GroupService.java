@@ -12,6 +12,7 @@ import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.GroupMessages;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
@@ -41,7 +42,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
             String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
             fields.check();
             return calls.read(Consistency.linearizable(), state -> GetGroupResponse.newBuilder()
-                    .setGroup(new StoredGroups(state).view(name, request.getName()))
+                    .setGroup(GroupMessages.read(state, name, request.getName()))
                     .setRevision(state.revision()).build());
         });
     }
@@ -61,22 +62,25 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
         });
     }
 
-    private static ListGroupsResponse page(StateMachine state, String prefix, String after, int size) {
-        var groups = new StoredGroups(state);
+    private static ListGroupsResponse page(StateMachine state, String prefix, String from, int size) {
+        var scan = new GroupScan(state, prefix, from);
         Namespace namespace = Namespace.of(prefix);
         var response = ListGroupsResponse.newBuilder().setRevision(state.revision());
-        List<String> names = groups.names(prefix, after, size + 1);
         int bytes = 0;
-        for (int i = 0; i < names.size(); i++) {
-            if (i == size || bytes > PAGE_BYTES) {
-                response.setNextPageToken(new Page(0, names.get(i - 1)).token("groups " + prefix));
+        for (int count = 0; count < size && bytes <= PAGE_BYTES; count++) {
+            String name = scan.next();
+            if (name == null) {
                 break;
             }
-            Group group = groups.view(names.get(i), namespace.shown(names.get(i)));
+            Group group = GroupMessages.read(state, name, namespace.shown(name));
             bytes += group.getSerializedSize();
             if (group.getReplicasCount() > 0) {
                 response.addGroups(group);
             }
+        }
+        var next = new Page(0, scan.position());
+        if (scan.next() != null || !scan.isComplete()) {
+            response.setNextPageToken(next.token("groups " + prefix));
         }
         return response.build();
     }
@@ -98,7 +102,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
         @Override
         public WatchGroupResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             return backlog.worded(this, state.appliedIndex(), List.of(), () -> WatchGroupResponse.newBuilder()
-                    .setGroup(new StoredGroups(state).view(name, Namespace.of(name).shown(name)))
+                    .setGroup(GroupMessages.read(state, name, Namespace.of(name).shown(name)))
                     .setRevision(revision).build());
         }
 

@@ -6,6 +6,7 @@ import dev.synod.coordination.v1.ShardSet;
 import dev.synod.coordination.v1.ShardState;
 import dev.synod.node.front.grpc.Survey.Gauge;
 import dev.synod.node.front.grpc.Survey.Sample;
+import dev.synod.node.rpc.GroupMessages;
 import dev.synod.state.StateMachine;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class GroupSurvey implements Survey.Pass {
 
     private final NamedSeries named = new NamedSeries();
     private final Map<Series, Double> unnamed = new HashMap<>();
-    private String last = "";
+    private String position = "";
     private int count;
 
     private record Series(Gauge gauge, Labels labels) {}
@@ -44,19 +45,19 @@ final class GroupSurvey implements Survey.Pass {
 
     @Override
     public boolean readSlice(StateMachine state) {
-        var groups = new StoredGroups(state);
-        List<String> names = groups.names("", last, SLICE_GROUPS);
+        var scan = new GroupScan(state, "", position);
         int items = 0;
-        for (String name : names) {
-            if (items >= SLICE_ITEMS) {
-                return true;
+        for (int groups = 0; groups < SLICE_GROUPS && items < SLICE_ITEMS; groups++) {
+            String name = scan.next();
+            if (name == null) {
+                break;
             }
-            Group group = groups.view(name, name);
+            Group group = GroupMessages.read(state, name, name);
             count(group);
             items += items(group);
-            last = name;
         }
-        return names.size() == SLICE_GROUPS;
+        position = scan.position();
+        return !scan.isComplete();
     }
 
     private void count(Group group) {

@@ -13,6 +13,7 @@ import dev.synod.coordination.v1.Job;
 import dev.synod.member.Handovers;
 import dev.synod.member.Member;
 import dev.synod.member.Usage;
+import dev.synod.node.rpc.GroupMessages;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
 import dev.synod.state.Claim;
@@ -38,6 +39,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Builds one overview of a member, on the event loop. */
 final class Overview {
@@ -104,11 +106,13 @@ final class Overview {
     }
 
     private void addGroups(GetOverviewResponse.Builder view) {
-        var stored = new StoredGroups(state);
-        // The keys of the group "a" also have the prefix "a/".
-        List<String> names = inTurns(names((range, limit) -> stored.names(range.from(), "", limit).stream()
-                .filter(range::contains).toList()));
-        view.setMoreGroups(names.size() > ITEMS_MAX);
+        List<String> names = inTurns(names((range, limit) -> {
+            var scan = new GroupScan(state, range.from(), "");
+            List<String> found =
+                    Stream.generate(scan::next).takeWhile(Objects::nonNull).limit(limit).toList();
+            view.setMoreGroups(view.getMoreGroups() || !scan.isComplete());
+            return found;
+        }));
         List<Group> groups = new ArrayList<>();
         long bytes = 0;
         int items = 0;
@@ -118,7 +122,7 @@ final class Overview {
                 view.setMoreGroups(true);
                 break;
             }
-            Group whole = stored.view(name, name);
+            Group whole = GroupMessages.read(state, name, name);
             bytes += whole.getSerializedSize();
             items += GroupSurvey.items(whole);
             Group.Builder group = whole.toBuilder();
