@@ -34,9 +34,9 @@ public record GroupView(long revision, List<Replica> replicas) {
                 .anyMatch(replica -> replica.usesCount() && replica.shardCount() != shardCount);
     }
 
-    /** Whether the wait for the first replicas is over, so that a further one need not wait. */
+    /** Whether the wait for the first replicas with shards is over, so that a further one need not wait. */
     boolean hasStarted() {
-        return replicas.stream().anyMatch(replica -> switch (replica.state()) {
+        return replicas.stream().anyMatch(replica -> replica.shardCount() != 0 && switch (replica.state()) {
             case STARTING -> false;
             case NEW, SETTLED -> true;
             case LEAVING -> !replica.held().isEmpty();
