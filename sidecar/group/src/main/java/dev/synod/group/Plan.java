@@ -1,11 +1,12 @@
 package dev.synod.group;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.PrimitiveIterator;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -138,17 +139,26 @@ public final class Plan {
     }
 
     private void placeOpenShards() {
-        var open = new ArrayDeque<Integer>();
-        for (int shard = 0; shard < shardCount; shard++) {
-            Share receiver = targets[shard] == null ? withFewest() : null;
-            if (receiver != null) {
-                open.add(shard);
-                count(receiver, 1);
-            }
-        }
+        var chosen = new BitSet();
+        // If the replicas cannot take all shards, none should wait for a block to end while others are free.
+        chooseOpenShards(chosen, shard -> holders[shard] == null);
+        chooseOpenShards(chosen, shard -> holders[shard] != null);
+        PrimitiveIterator.OfInt open = chosen.stream().iterator();
         for (Share receiver : shares) {
             for (; receiver.due > 0; receiver.due--) {
-                targets[open.remove()] = receiver;
+                targets[open.nextInt()] = receiver;
+            }
+        }
+    }
+
+    private void chooseOpenShards(BitSet chosen, IntPredicate isCandidate) {
+        for (int shard = 0; shard < shardCount; shard++) {
+            if (targets[shard] == null && isCandidate.test(shard)) {
+                Share receiver = withFewest();
+                if (receiver != null) {
+                    chosen.set(shard);
+                    count(receiver, 1);
+                }
             }
         }
     }
