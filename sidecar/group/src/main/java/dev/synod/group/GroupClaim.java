@@ -137,6 +137,7 @@ public final class GroupClaim {
         cancelWatch.run();
         registration.stop();
         locks().forEach(LockClaim::stop);
+        owner.reserve(0);
     }
 
     private List<LockClaim> locks() {
@@ -196,7 +197,7 @@ public final class GroupClaim {
     }
 
     private void watchFailed(CallError error) {
-        // In an upgrade, an agent can move to a member that is too old. The blocks do not depend on the watch.
+        // In an upgrade, an agent can move to a member that is too old. The watch returns after its upgrade.
         boolean isOfOldMember = error.code().equals("UNIMPLEMENTED") && outlook != null;
         if (!error.isTemporary() && !isOfOldMember) {
             refused(error);
@@ -236,8 +237,10 @@ public final class GroupClaim {
             checkCount(outlook);
             BitSet wanted = wantedShards(outlook);
             shards.advance(new CurrentWishes(outlook, wanted));
-            if (!wanted.isEmpty() && alarm.hasPassed(refusedUntilNanos)) {
-                shards.request(wanted);
+            if (!wanted.isEmpty() && alarm.hasPassed(refusedUntilNanos) && !shards.request(wanted)) {
+                refusedUntilNanos = session.nowNanos() + Timing.REFUSED_NANOS;
+                alarm.ringAt(refusedUntilNanos);
+                owner.warn(new Warning.NoMemory());
             }
             keepCountLock(outlook);
             failures.forget(outlook.unwell, alarm);

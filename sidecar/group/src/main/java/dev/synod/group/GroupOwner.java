@@ -31,6 +31,12 @@ public interface GroupOwner {
      */
     Runnable watch(Consumer<GroupView> changed, Consumer<CallError> failed);
 
+    /**
+     * Sets the number of shards that the replica may hold or wait for, and returns false if there is no
+     * memory for that. A lower number is always accepted.
+     */
+    boolean reserve(int shards);
+
     /** The group has the record of the replica. This happens at most once. */
     void joined(long revision);
 
@@ -72,6 +78,9 @@ public interface GroupOwner {
 
         /** A block continues long after its signal. */
         record Stuck(int shard) implements Warning {}
+
+        /** The replica asks for no further shard, because its sidecar has no memory for it. */
+        record NoMemory() implements Warning {}
 
         /** The cluster refuses a call until it is repaired, for example because it is full. */
         record Delayed(CallError error) implements Warning {}

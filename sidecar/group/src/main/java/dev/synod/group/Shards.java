@@ -92,14 +92,21 @@ final class Shards {
         return shard == null ? null : shard.lock;
     }
 
-    /** Asks for these shards. The limit is checked here too, because the plan may be stale. */
-    void request(BitSet wanted) {
-        wanted.stream().forEach(number -> {
+    /**
+     * Asks for these shards, and returns false if the memory does not suffice. The limit is checked here too,
+     * because the plan may be stale.
+     */
+    boolean request(BitSet wanted) {
+        for (int number = wanted.nextSetBit(0); number >= 0; number = wanted.nextSetBit(number + 1)) {
             if (shards.size() < settings.capacity() && !shards.containsKey(number)) {
+                if (!owner.reserve(shards.size() + 1)) {
+                    return false;
+                }
                 shards.put(number,
                         new Shard(number, requests.apply(new GroupLock(settings.shardCount(), number))));
             }
-        });
+        }
+        return true;
     }
 
     /** Takes each shard as far as it can go now. */
@@ -126,6 +133,7 @@ final class Shards {
         }
         shards.values().removeIf(shard -> shard.phase == Phase.RELEASING
                 && shard.lock.state() == LockClaim.State.GONE);
+        owner.reserve(shards.size());
     }
 
     private void followLock(Shard shard) {

@@ -19,7 +19,7 @@ public final class Timing {
     /** After one to two times this, any replica takes a free shard that the planned one has not taken. */
     public static final long OVERDUE_NANOS = 5 * SECOND_NANOS;
 
-    /** How long a replica does not ask for locks after the cluster has refused one. */
+    /** How long a replica does not ask for locks after one was refused, or had no memory. */
     static final long REFUSED_NANOS = SECOND_NANOS;
 
     private Timing() {}

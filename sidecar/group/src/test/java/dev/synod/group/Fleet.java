@@ -131,6 +131,8 @@ final class Fleet {
         boolean ignoresSignals;
         boolean isBlind;
         boolean asksForShards = true;
+        int shardsInMemoryMax = Integer.MAX_VALUE;
+        int reserved;
         @Nullable Ending ending;
 
         private final String identity;
@@ -276,6 +278,12 @@ final class Fleet {
         @Override
         public void unconfirmed(CallError error) {
             throw new AssertionError(error);
+        }
+
+        @Override
+        public boolean reserve(int shards) {
+            reserved = shards <= shardsInMemoryMax ? shards : reserved;
+            return reserved == shards;
         }
 
         @Override

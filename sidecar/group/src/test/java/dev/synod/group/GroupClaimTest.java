@@ -213,6 +213,51 @@ final class GroupClaimTest {
     }
 
     @Test
+    void aReplicaTakesOnlyTheShardsForWhichItHasMemory() {
+        fleet.join("a", 8);
+        Pod small = fleet.join("b", 8);
+        small.shardsInMemoryMax = 1;
+
+        fleet.pass(20);
+        assertThat(fleet.shares()).containsExactly(7, 1);
+        assertThat(small.warnings).contains(new Warning.NoMemory());
+
+        small.shardsInMemoryMax = 8;
+        fleet.pass(2);
+        assertThat(fleet.shares()).containsExactly(4, 4);
+
+        small.die();
+        assertThat(small.reserved).isZero();
+    }
+
+    @Test
+    void aReplicaWithoutShardsDoesNotEndTheWaitForTheFirstWorkers() {
+        fleet.join("router", 0);
+        fleet.pass(60);
+
+        fleet.join("a", 8);
+        fleet.pass(1);
+        fleet.join("b", 8);
+        fleet.pass(30);
+
+        assertThat(fleet.shares()).containsExactly(0, 4, 4);
+        assertThat(fleet.starts).hasSize(8);
+    }
+
+    @Test
+    void aReplicaWithOneShardAtMostTakesAFreeOneInsteadOfWaitingForOneThatMoves() {
+        Pod leaving = fleet.join("w-0", settings(1_024, 1, List.of()));
+        leaving.ignoresSignals = true;
+        fleet.pass(15);
+        leaving.claim.leave();
+
+        Pod next = fleet.join("w-1", settings(1_024, 1, List.of()));
+        fleet.pass(1);
+
+        assertThat(next.blocks).containsOnlyKeys(1);
+    }
+
+    @Test
     void replicasThatReturnAfterAnOutageGetTheShardsThatTheyHad() {
         List<Pod> old = fleet.settled(3, 9);
         List<TreeSet<Integer>> had = old.stream().map(pod -> new TreeSet<>(pod.blocks.keySet())).toList();

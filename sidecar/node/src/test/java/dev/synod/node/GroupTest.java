@@ -233,17 +233,47 @@ final class GroupTest {
         put("_synod-group/bb/replica-1-forged", 1);
         put("_synod-group/x", 1);
 
-        List<Group> groups = new ArrayList<>();
-        var request = ListGroupsRequest.newBuilder().setPageSize(1);
-        do {
-            ListGroupsResponse page =
-                    GroupServiceGrpc.newBlockingStub(sidecar.channel).listGroups(request.build());
-            groups.addAll(page.getGroupsList());
-            request.setPageToken(page.getNextPageToken());
-        } while (!request.getPageToken().isEmpty());
+        assertThat(pages("", 1)).flatMap(ListGroupsResponse::getGroupsList)
+                .allMatch(group -> group.getReplicasCount() == 1).map(Group::getName)
+                .containsExactly("a", "a/replica-x", "b", "c");
+        assertThat(pages("a/", 100)).flatMap(ListGroupsResponse::getGroupsList).map(Group::getName)
+                .containsExactly("a/replica-x");
+    }
 
-        assertThat(groups).allMatch(group -> group.getReplicasCount() == 1).map(Group::getName)
-                .containsExactlyInAnyOrder("a", "a/replica-x", "b", "c");
+    @Test
+    void manyOtherValuesEndAPageInsteadOfStallingTheMember() throws Exception {
+        join(connect("web"), "b", "0");
+        for (int i = 0; i < 300; i++) {
+            put("_synod-group/a/other-" + i, 1);
+        }
+
+        assertThat(pages("", 100)).map(ListGroupsResponse::getGroupsCount).containsExactly(0, 1);
+    }
+
+    private List<ListGroupsResponse> pages(String prefix, int size) {
+        List<ListGroupsResponse> pages = new ArrayList<>();
+        var request = ListGroupsRequest.newBuilder().setPrefix(prefix).setPageSize(size);
+        do {
+            pages.add(GroupServiceGrpc.newBlockingStub(sidecar.channel).listGroups(request.build()));
+            request.setPageToken(pages.getLast().getNextPageToken());
+        } while (!request.getPageToken().isEmpty());
+        return pages;
+    }
+
+    @Test
+    void aClientThatJoinsManyLargeGroupsIsLimitedByTheMemoryForHolds() throws Exception {
+        HoldLines client = connect("web");
+        String name = "g".repeat(180);
+        for (int id = 1; id <= 4; id++) {
+            client.hold(id, "'group':{'name':'%s%s','shards':1024}".formatted(name, id));
+        }
+
+        JsonObject line = client.next();
+        while (!line.has("warning")) {
+            line = client.next();
+        }
+
+        assertThat(line.toString()).contains("takes no further shard, because its sidecar has no memory");
     }
 
     @Test
@@ -288,5 +318,8 @@ final class GroupTest {
             assertThat(client.ended(3)).startsWith("PERMISSION_DENIED");
         }
         assertThatThrownBy(() -> group("billing/orders")).isInstanceOf(StatusRuntimeException.class);
+
+        client.hold(3, "'lock':'_synod-group/billing/count-1'");
+        assertThat(client.ended(3)).as("a lock of the group billing").startsWith("PERMISSION_DENIED");
     }
 }

@@ -47,6 +47,7 @@ final class GroupHold extends Hold implements GroupOwner {
     private final GroupClaim claim;
     /** The holds of the blocks that run, by shard. */
     private final Map<Integer, ShardHold> blocks = new HashMap<>();
+    private int reserved;
     /** The notice that is being passed to the claim. */
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
 
@@ -157,6 +158,13 @@ final class GroupHold extends Hold implements GroupOwner {
         return call::cancel;
     }
 
+    @Override
+    public boolean reserve(int shards) {
+        boolean fits = stream.memory().changeClaims(shards - reserved, name);
+        reserved = fits ? shards : reserved;
+        return fits;
+    }
+
     // The events of the claim.
 
     @Override
@@ -220,6 +228,9 @@ final class GroupHold extends Hold implements GroupOwner {
             case Warning.Stuck _ -> """
                     a shard of the group %s cannot move, because its work has ignored the signal for 10 s; \
                     end the work when it is signalled, and see synodctl group show""".formatted(name);
+            case Warning.NoMemory _ -> """
+                    this replica of the group %s takes no further shard, because its sidecar has no memory \
+                    for more holds; use more replicas or fewer shards""".formatted(name);
             case Warning.Delayed delayed ->
                     "this replica of the group %s cannot take shards until the cluster is repaired or has space (%s)"
                             .formatted(name, delayed.error().reason());

@@ -16,7 +16,9 @@ final class HoldMemory {
     /** Estimates for the objects of a hold without its request, and of a client without its token. */
     private static final int HOLD_BYTES = 400;
     private static final int JOB_BYTES = 900;
-    private static final int SHARD_BYTES = 700;
+    /** A shard has a claim for its lock, and a hold once the client has asked for it. */
+    private static final int SHARD_CLAIM_BYTES = 450;
+    private static final int SHARD_BYTES = 250;
     /** A replica keeps its record and a watch, and a few facts about each shard of its group. */
     private static final int GROUP_BYTES = 4_096;
     private static final int GROUP_BYTES_PER_SHARD = 12;
@@ -64,6 +66,15 @@ final class HoldMemory {
                 last = null;
             }
         }
+    }
+
+    /** Counts more or fewer claims for the shards of a group. Returns false if there is no memory for more. */
+    boolean changeClaims(int change, String group) {
+        long bytes = (long) Math.abs(change) * (SHARD_CLAIM_BYTES + group.length());
+        if (change < 0) {
+            share.giveBack(bytes);
+        }
+        return change <= 0 || share.take(bytes);
     }
 
     /** The bytes that a hold adds to the other holds of its client. */

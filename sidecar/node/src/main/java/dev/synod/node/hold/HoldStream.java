@@ -95,6 +95,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return Objects.requireNonNull(session, "open is the first message");
     }
 
+    HoldMemory memory() {
+        return memory;
+    }
+
     StreamGroups groups() {
         return groups;
     }

@@ -261,6 +261,11 @@ final class GroupClient implements GroupOwner {
     }
 
     @Override
+    public boolean reserve(int shards) {
+        return true;
+    }
+
+    @Override
     public void warn(Warning warning) {
         note("is warned: " + warning);
         if (warning instanceof Warning.Stuck) {
