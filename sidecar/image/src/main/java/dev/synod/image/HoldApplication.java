@@ -22,7 +22,7 @@ final class HoldApplication {
                 .hold();
     }
 
-    /** Takes a lock and releases it. Then it requests one that the sidecar refuses. */
+    /** Takes a lock and a shard, and releases them. It also requests a lock that the sidecar refuses. */
     static void run(String endpoint) throws InterruptedException {
         ManagedChannel channel = ManagedChannelBuilder.forTarget(endpoint).usePlaintext().build();
         try {
@@ -40,8 +40,20 @@ final class HoldApplication {
         ask(request -> request.getHoldBuilder().setId(1).setLock("training/hold"), MessageCase.GRANTED);
         ask(request -> request.getDropBuilder().setId(1), MessageCase.ENDED);
         ask(request -> request.getHoldBuilder().setId(2).setLock("an invalid name"), MessageCase.ENDED);
+        useShard();
         call.halfClose();
-        call.read(); // waits for the end of the call
+        while (call.read() != null) {
+            // waits for the end of the call
+        }
+    }
+
+    /** With a previous shard, the replica does not wait for others. */
+    private void useShard() throws InterruptedException, StatusException {
+        ask(request -> request.getHoldBuilder().setId(3).getGroupBuilder().setName("training/group")
+                .setShards(1).addPreviousShards(0), MessageCase.GRANTED);
+        ask(request -> request.getHoldBuilder().setId(4).setShardOf("training/group"), MessageCase.GRANTED);
+        ask(request -> request.getDropBuilder().setId(3), MessageCase.STOP);
+        ask(request -> request.getDropBuilder().setId(4), MessageCase.ENDED);
     }
 
     private void ask(Consumer<HoldRequest.Builder> content, MessageCase expected)
