@@ -56,6 +56,10 @@ public final class Plan {
             return planned < replica.record().settings().capacity();
         }
 
+        boolean hasFailures() {
+            return !replica.record().failed().isEmpty();
+        }
+
         boolean hasFailed(int shard) {
             return replica.record().failed().get(shard);
         }
@@ -219,7 +223,9 @@ public final class Plan {
                 return;
             }
             Share waiter = waiters[shard];
-            Share successor = waiter != null && waiter.hasCapacity() ? waiter : successorOf(keeper, shard);
+            // If all work fails, the replica that notices it last must not keep all that it has queued for.
+            boolean stays = waiter != null && waiter.hasCapacity() && !waiter.hasFailures();
+            Share successor = stays ? waiter : successorOf(keeper, shard);
             if (successor != null) {
                 assign(shard, successor);
             }
@@ -243,7 +249,7 @@ public final class Plan {
     private @Nullable Share bestFor(int shard, Predicate<Share> isAllowed) {
         return shares.stream().filter(isAllowed.and(Share::hasCapacity))
                 .min(Comparator.<Share, Boolean>comparing(share -> share.hasFailed(shard))
-                        .thenComparingInt(share -> share.replica.record().failed().cardinality())
+                        .thenComparing(Share::hasFailures)
                         .thenComparingInt(share -> share.load))
                 .orElse(null);
     }

@@ -18,6 +18,7 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.Limits;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
+import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateEvent;
@@ -210,8 +211,10 @@ final class Fleet {
                 switch (apply(command)) {
                     case Reply.Queued _ -> waiting.put(name, call);
                     case Reply.Granted granted -> soon(() -> call.answered(granted.token()));
-                    case Reply.Refused refused when call.step() == Claim.Step.ACQUIRE ->
-                            throw new AssertionError(refused);
+                    case Reply.Refused refused when call.step() == Claim.Step.ACQUIRE -> {
+                        assertThat(refused.reason()).isEqualTo(Refusal.REQUEST_ACKNOWLEDGED);
+                        call.failed(new CallError("ABORTED", refused.reason().name(), "", false, null));
+                    }
                     default -> soon(() -> call.answered(0));
                 }
             });

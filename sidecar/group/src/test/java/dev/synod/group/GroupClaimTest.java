@@ -171,6 +171,25 @@ final class GroupClaimTest {
         assertThat(fleet.shares()).containsOnly(3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"3, 16, 0.5", "3, 16, 2", "5, 64, 0.5", "5, 64, 30"})
+    void aFailureOfAllWorkGivesNoReplicaTwiceItsShare(int replicas, int shardCount, double seconds) {
+        List<Pod> pods = fleet.settled(replicas, shardCount);
+        for (Pod pod : pods) {
+            pod.failing.set(0, shardCount);
+            List.copyOf(pod.blocks.keySet()).forEach(shard -> pod.end(shard, new BlockEnd.Failed("down")));
+            fleet.pass(0.1);
+        }
+        fleet.pass(seconds);
+
+        pods.forEach(pod -> pod.failing.clear());
+        fleet.pass(60);
+        assertThat(fleet.shares()).allMatch(share -> share > 0 && share < 2 * shardCount / replicas);
+
+        fleet.pass(120);
+        assertThat(fleet.shares()).allMatch(share -> Math.abs(share * replicas - shardCount) < replicas);
+    }
+
     @Test
     void aShardThatFailsEverywhereMovesNoOtherShard() {
         List<Pod> pods = fleet.settled(5, 64);
