@@ -142,7 +142,7 @@ public final class GroupViews {
             case SHARD_STATE_STARTING -> "no owner: the replicas wait a few seconds for each other";
             case SHARD_STATE_STUCK -> "the work ignores the signal for a move; end it, or restart its pod";
             case SHARD_STATE_RESHARDING -> "no owner: work under another number of shards has not ended";
-            case SHARD_STATE_FAILING -> "the work has failed, and starts again after a pause";
+            case SHARD_STATE_FAILING -> "the work has failed, and has not run for a minute since";
             case SHARD_STATE_UNCLAIMED ->
                     "no owner, although a replica has room; if this lasts, read its log";
             default -> "";

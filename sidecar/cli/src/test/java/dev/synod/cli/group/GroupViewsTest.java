@@ -37,7 +37,7 @@ final class GroupViewsTest {
 
                 STATE        SHARDS  REASON
                 unclaimed    8       no owner, although a replica has room; if this lasts, read its log
-                failing      3       the work has failed, and starts again after a pause
+                failing      3       the work has failed, and has not run for a minute since
                 stuck        7       the work ignores the signal for a move; end it, or restart its pod
                 moving       6       the next owner waits until the work has ended
                 no-capacity  9-11    no owner: no replica can take more shards
