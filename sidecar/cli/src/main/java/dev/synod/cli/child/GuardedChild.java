@@ -108,15 +108,20 @@ public final class GuardedChild {
      * have ended.
      *
      * @param exit stops the command when this process is asked to end
-     * @return the exit status of the command; empty if it was stopped because the guarantee ended
+     * @return the exit status of the command; empty if it was stopped or not started, because of {@link
+     *     #stop} or the end of the guarantee
      * @throws InterruptedException also if this process was asked to end
      */
     public OptionalInt run(ReleaseOnExit exit) throws InterruptedException {
-        ProcessFamily family = exit.begin(() -> ProcessFamily.start(command, variables));
+        ProcessFamily family = exit.begin(this::mayStart, () -> ProcessFamily.start(command, variables));
+        if (family == null) {
+            return OptionalInt.empty();
+        }
         started = true;
         Process child = family.command();
         runs(force -> exit.stop(family, force));
         try {
+            checkGuarantee(); // a stop during the start has found no process
             while (!child.waitFor(pollMillis(), TimeUnit.MILLISECONDS)) {
                 checkGuarantee();
             }
@@ -134,7 +139,16 @@ public final class GuardedChild {
         return isStopped() ? OptionalInt.empty() : OptionalInt.of(child.exitValue());
     }
 
-    /** Whether {@link #run} has started the command, also if it then failed. Call it on the same thread. */
+    private synchronized boolean mayStart() {
+        return !asked && !isGuaranteeShort();
+    }
+
+    /** Whether so little of the guarantee remains that a command would be asked to end. Thread-safe. */
+    public boolean isGuaranteeShort() {
+        return guaranteedFor.get().compareTo(termBefore) <= 0;
+    }
+
+    /** Whether {@link #run} has started the command, also if it then failed. Call it after that. */
     public boolean hasStarted() {
         return started;
     }
@@ -174,7 +188,7 @@ public final class GuardedChild {
         return stopped;
     }
 
-    /** Asks the command to end, now or as soon as it runs. The guarantee still limits it. Thread-safe. */
+    /** Asks the command to end, or prevents its start. The guarantee still limits it. Thread-safe. */
     public synchronized void stop() {
         asked = true;
         checkGuarantee();

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets this process release its locks and leaderships when it receives TERM or Ctrl-C. Otherwise the JVM
@@ -28,7 +30,8 @@ public final class ReleaseOnExit implements AutoCloseable {
     private final boolean handsOver;
     private final Set<ProcessFamily> running = new HashSet<>();
     private boolean releases;
-    private boolean asked;
+    /** Is read without the monitor, so that the signal for one command does not wait for many starts. */
+    private volatile boolean asked;
     private boolean signalled;
 
     /** From now on, the process ends only after this is closed. */
@@ -60,11 +63,17 @@ public final class ReleaseOnExit implements AutoCloseable {
      * Starts a command, which must end before this process. If this process was already asked to end, the
      * command is not started. If it is asked later, it also asks the command.
      *
+     * @param isWanted is checked just before the start, which may have waited for many others
+     * @return null if the command is no longer wanted
      * @throws InterruptedException if this process was asked to end
      */
-    synchronized ProcessFamily begin(Supplier<ProcessFamily> start) throws InterruptedException {
+    synchronized @Nullable ProcessFamily begin(BooleanSupplier isWanted, Supplier<ProcessFamily> start)
+            throws InterruptedException {
         if (asked) {
             throw new InterruptedException("this process was asked to end");
+        }
+        if (!isWanted.getAsBoolean()) {
+            return null;
         }
         ProcessFamily command = start.get();
         running.add(command);
@@ -103,7 +112,7 @@ public final class ReleaseOnExit implements AutoCloseable {
     }
 
     /** Whether this process was asked to end. */
-    public synchronized boolean isAsked() {
+    public boolean isAsked() {
         return asked;
     }
 

@@ -47,10 +47,11 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
         all.put("SYNOD_LOCK_NAME", shard.lock());
         all.put("SYNOD_FENCING_TOKEN", shard.fencingToken().toString());
         notices.accept("%s starts, with the token %s".formatted(shard, shard.fencingToken()));
+        GuardedChild child = new GuardedChild(command, all, ttl, shard::guaranteedFor,
+                notice -> notices.accept(shard + ": " + notice)).pollingRarely();
         OptionalInt status;
         try {
-            status = await(new GuardedChild(command, all, ttl, shard::guaranteedFor,
-                    notice -> notices.accept(shard + ": " + notice)).pollingRarely());
+            status = await(child);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof InterruptedException) {
                 return; // this process was asked to end
@@ -64,7 +65,8 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
         if (status.isEmpty()) {
             notices.accept(shard.isMoving()
                     ? shard + " moves to another replica, and its command has ended"
-                    : "%s was lost, and its command was stopped: %s".formatted(shard,
+                    : "%s was lost, and its command was %s: %s".formatted(shard,
+                            child.hasStarted() ? "stopped" : "not started",
                             GuardedChild.whyEnded(shard::ensureHeld)));
         } else if (status.getAsInt() == 0) {
             notices.accept("the command of %s has ended, and starts again after a pause".formatted(shard));

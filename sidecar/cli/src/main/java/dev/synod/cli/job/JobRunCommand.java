@@ -227,6 +227,9 @@ final class JobRunCommand implements Callable<Integer> {
             }
             say("%s starts, with the token %s".formatted(run, run.fencingToken()));
             OptionalInt status = child.run(exit);
+            if (!child.hasStarted()) {
+                return OptionalInt.empty();
+            }
             if (status.isEmpty()) {
                 say("%s %s, and the command was stopped: %s".formatted(run,
                         run.stoppingFor().isZero() ? "was lost" : "had to end",

@@ -115,7 +115,8 @@ final class UnderLock {
             return status.getAsInt();
         }
         throw new CommandException(ExitStatus.LOST,
-                "the lock %s was lost, and the command was stopped: %s"
-                        .formatted(name, GuardedChild.whyEnded(handle::ensureHeld)));
+                "the lock %s was lost, and the command was %s: %s".formatted(name,
+                        child.hasStarted() ? "stopped" : "not started",
+                        GuardedChild.whyEnded(handle::ensureHeld)));
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,28 @@ final class GuardedChildTest {
     @Test
     void theChildGetsItsEnvironmentVariables() throws Exception {
         assertThat(run("test \"$TOKEN\" = 17", GuardedChildTest::forEver)).hasValue(0);
+    }
+
+    @Test
+    void aChildDoesNotStartOnTheRestOfAGuarantee() throws Exception {
+        var child = new GuardedChild(List.of("true"), Map.of(), TTL, runningOut(() -> true), notices::add);
+
+        assertThat(child.run(exit)).isEmpty();
+        assertThat(child.hasStarted()).isFalse();
+    }
+
+    @Test
+    void aChildThatIsStoppedWhileItWaitsForOtherStartsDoesNotStart() throws Exception {
+        var child = new GuardedChild(List.of("true"), Map.of(), TTL, GuardedChildTest::forEver, notices::add);
+        var status = new FutureTask<>(() -> child.run(exit));
+        synchronized (exit) {
+            Thread starting = Thread.ofPlatform().start(status);
+            await().atMost(Duration.ofMinutes(1)).until(() -> starting.getState() == Thread.State.BLOCKED);
+            child.stop();
+        }
+
+        assertThat(status.get()).isEmpty();
+        assertThat(child.hasStarted()).isFalse();
     }
 
     @Test
