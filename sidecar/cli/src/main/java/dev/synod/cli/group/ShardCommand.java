@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  */
 record ShardCommand(List<String> command, Map<String, String> variables, Duration ttl, ReleaseOnExit exit,
         Consumer<String> notices) implements ShardTask {
+    private static final Duration POLL = Duration.ofMillis(100);
 
     /** A failure that the user has been notified of. The group shows its text. */
     static final class Failed extends Exception {
@@ -68,6 +69,7 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
                     : "%s was lost, and its command was %s: %s".formatted(shard,
                             child.hasStarted() ? "stopped" : "not started",
                             GuardedChild.whyEnded(shard::ensureHeld)));
+            awaitLossOrRenewal(shard, child);
         } else if (status.getAsInt() == 0) {
             notices.accept("the command of %s has ended, and starts again after a pause".formatted(shard));
         } else {
@@ -85,6 +87,20 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
             } catch (InterruptedException signal) {
                 child.stop();
             }
+        }
+    }
+
+    /**
+     * The command is stopped before the guarantee ends. If the task returned then, it would count as work
+     * that has ended by itself, and the replica would not ask for this shard after the outage.
+     */
+    private static void awaitLossOrRenewal(Shard shard, GuardedChild child) {
+        try {
+            while (shard.isHeld() && !shard.isMoving() && child.isGuaranteeShort()) {
+                Thread.sleep(POLL);
+            }
+        } catch (InterruptedException signal) {
+            // the shard is lost, or moves
         }
     }
 

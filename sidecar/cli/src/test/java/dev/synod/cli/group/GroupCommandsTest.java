@@ -227,6 +227,26 @@ final class GroupCommandsTest {
     }
 
     @Test
+    void afterAnOutageAReplicaGetsTheShardThatItHad() throws IOException {
+        try (LinkProxy proxy = new LinkProxy(agent.ports().ofNative())) {
+            String options = "outage --shards 2 --max-shards 1";
+            Future<Run> first = replica(options, WORKS);
+            awaitNotes("outage", 1);
+            Future<Run> second = replica("127.0.0.1:" + proxy.port(), options, WORKS);
+            awaitNotes("outage", 2);
+            assertThat(first.cancel(true)).isTrue(); // a new replica would now get the shard 0
+
+            proxy.drop(LinkProxy.Ends.NONE);
+            await().atMost(PATIENCE).pollInterval(Duration.ofMillis(500))
+                    .until(() -> ask("group show outage").status() == 1);
+            proxy.heal();
+
+            assertThat(awaitNotes("outage", 3)).extracting(Note::shard).containsExactly(0, 1, 1);
+            assertThat(second.cancel(true)).isTrue();
+        }
+    }
+
+    @Test
     void aBrokenShardIsKilledAndStartsAgainWithAGreaterToken() {
         Future<Run> replica = replica("broken --shards 1", "trap '' TERM; " + WORKS);
         Note start = awaitNotes("broken", 1).getFirst();
