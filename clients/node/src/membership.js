@@ -174,7 +174,8 @@ export class Membership {
     this.#previous.set(shard.number, claim);
     this.#blocks.add(claim);
     try {
-      await runRecorded(claim, shard, () => untilMoved(shard, work));
+      // Work that starts after its signal would wait for the event "abort" forever.
+      if (!claim.moving) await runRecorded(claim, shard, () => untilMoved(shard, work));
     } catch (error) {
       const wasStopped = claim.outcome !== "FAILED" && (error === claim.error || error === shard.signal.reason);
       const text = `The work of shard ${shard.number} of "${claim.name}" has failed. ${textOf(error, "stack")}`;

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { logged, namespace, PATIENCE_MS, run as runProgram, sidecar, startProxy, synod, until } from "./fixture.js";
 import { startScript } from "./script.js";
 
-const signalOf = (shard) => shard.signal.aborted || once(shard.signal, "abort");
+const signalOf = (shard) => once(shard.signal, "abort");
 const sorted = (numbers) => [...numbers].sort((a, b) => a - b);
 const haveShares = (consumers, shares) => until(() => `${consumers.map(({ running }) => running.size)}` === `${shares}`);
 
@@ -217,8 +217,22 @@ test("work that passes the signal of a move on has succeeded", async (t) => {
   const { client, group, admit, give, send, take } = await startGroupScript(t);
   void group.run(({ signal }) => sleep(PATIENCE_MS, undefined, { signal }));
   await admit();
-  send({ stop: { id: await give(3), reason: "MOVED", message: "" } });
+  const id = await give(3);
+  await take("hold"); // the work has started
+  send({ stop: { id, reason: "MOVED", message: "" } });
   assert.equal((await take("drop")).outcome, "JOB_OUTCOME_SUCCEEDED");
+  await client.close();
+  assert.deepEqual(logged, []);
+});
+
+test("a shard that moves before its work has started is dropped", async (t) => {
+  const { client, group, admit, send, take } = await startGroupScript(t);
+  let starts = 0;
+  void group.run(() => starts++);
+  await admit();
+  const { id } = await take("hold");
+  send({ granted: { id, fencingToken: id, shard: 3, lock: "shard-3" } }, { stop: { id, reason: "MOVED", message: "" } });
+  assert.deepEqual([(await take("drop")).outcome, starts], ["JOB_OUTCOME_NOT_STARTED", 0]);
   await client.close();
   assert.deepEqual(logged, []);
 });

@@ -9,7 +9,7 @@ export async function startScript(t, { opened = { jobs: true }, ttlMs = 3_600_00
   let [pings, send] = [0, undefined];
   const { endpoint } = await listen(t, (socket) => {
     t.after(() => socket.destroy());
-    send = (message) => socket.write(`${JSON.stringify(message)}\n`);
+    send = (...messages) => socket.write(messages.map((message) => `${JSON.stringify(message)}\n`).join(""));
     createInterface(socket).on("error", () => {}).on("line", (line) => {
       if (!line) socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-hold\r\n\r\n");
       if (!line.startsWith("{")) return;
@@ -26,7 +26,7 @@ export async function startScript(t, { opened = { jobs: true }, ttlMs = 3_600_00
   const script = {
     requests,
     next,
-    send: (message) => send(message),
+    send: (...messages) => send(...messages),
     client: new Client({ endpoint, ttlMs, timeoutMs: PATIENCE_MS, log: (line) => lines.push(line) }),
     hold: async () => (await next()).hold.id,
     grant: (id, attempt = 1) => (send({ granted: { id, fencingToken: id, planned: "1970-01-01T00:01:00Z", attempt } }), id),

@@ -271,6 +271,12 @@ class GroupScript(Script):
         self.send(granted={"id": id, "fencingToken": id, "shard": shard, "lock": f"shard-{shard}"})
         return id
 
+    def next_drop(self):
+        """Skips the request for the next shard."""
+        while "drop" not in (request := self.requests.get(timeout=PATIENCE)):
+            pass
+        return request["drop"]
+
     def drops(self, count):
         drops = [self.requests.get(timeout=PATIENCE)["drop"] for _ in range(count)]
         return {drop["id"]: drop.get("outcome", "").removeprefix("JOB_OUTCOME_") for drop in drops}
@@ -291,8 +297,9 @@ def test_a_stuck_block_keeps_its_shard_until_its_replica_has_left(script, thread
     shards, over = [], threading.Event()
     running = threads.submit(script.group.run, lambda shard: (shards.append(shard), over.wait(PATIENCE)))
     place, stuck, waiting = script.admit(), script.give(3), script.hold()
+    until(lambda: shards)
     script.send(stop={"id": stuck, "reason": "MOVED", "message": ""})
-    until(lambda: shards and shards[0].lost.is_set())
+    until(shards[0].lost.is_set)
     before = script.pings
     until(lambda: script.pings > before + 25)  # more than two TTLs
     assert script.requests.empty()
@@ -335,10 +342,24 @@ def test_a_replica_joins_again_with_the_shards_that_it_has_lost(script, threads)
     script.admit(previous=[6])
 
 
+@pytest.mark.parametrize("in_tasks", [False, True])
+def test_a_shard_that_moves_before_its_work_has_started_is_dropped(script, threads, caplog, in_tasks):
+    group, started = script.group, []
+    threads.submit(lambda: asyncio.run(group.run_async(started.append)) if in_tasks else group.run(started.append))
+    script.admit()
+    id = script.hold()
+    script.send(stop={"id": id, "reason": "MOVED", "message": ""})  # first, so that the work cannot win the race
+    script.send(granted={"id": id, "fencingToken": id, "shard": 3, "lock": "shard-3"})
+    assert script.next_drop()["outcome"] == "JOB_OUTCOME_NOT_STARTED"
+    assert not started
+    assert not caplog.records
+
+
 def test_a_loss_also_cancels_the_clean_up_after_a_move(script, threads):
-    signals = []
+    signals, begun = [], threading.Event()
 
     async def consume(shard):
+        begun.set()
         for _ in range(2):
             with suppress(asyncio.CancelledError):
                 await asyncio.Future()
@@ -347,6 +368,7 @@ def test_a_loss_also_cancels_the_clean_up_after_a_move(script, threads):
     threads.submit(asyncio.run, script.group.run_async(consume))
     script.admit()
     id = script.give(3)
+    assert begun.wait(PATIENCE)
     script.send(stop={"id": id, "reason": "MOVED", "message": ""})
     until(lambda: signals == [True])
     script.end(id, "BROKEN", "FAILED_PRECONDITION")

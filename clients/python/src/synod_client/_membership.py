@@ -60,7 +60,8 @@ class Membership:
 
         def perform(shard: Shard) -> None:
             try:
-                work.perform(shard)
+                if not shard._claim.moving:  # otherwise it is dropped as not started
+                    work.perform(shard)
             except work.failures as error:
                 self._report_failure(shard, error)
             finally:
@@ -73,7 +74,8 @@ class Membership:
 
         async def perform(shard: Shard) -> None:
             try:
-                await work.perform_async(shard)
+                if not shard._claim.moving:
+                    await work.perform_async(shard)
             except work.failures as error:
                 self._report_failure(shard, error)
 
