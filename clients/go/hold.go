@@ -87,7 +87,13 @@ func (h *Hold) GuaranteedFor() (left time.Duration) {
 //
 // It returns [ErrLockLost] if the hold was lost before, and otherwise nil, also when it is called again. If the
 // cluster does not confirm the release within seconds, the sidecar completes it later.
+//
+// For a [Shard] it does nothing and returns nil. A shard is released when its work returns, because the sidecar
+// needs the outcome.
 func (h *Hold) Release() error {
+	if h.isShard {
+		return nil
+	}
 	if s := h.session; h.kind == pb.ClaimKind_CLAIM_KIND_LOCK {
 		s.locked(func() { s.check(); s.drop(h) })
 	} else {

@@ -104,6 +104,17 @@ func TestTheSignalOfAMoveIsNoFailureButAnotherErrorIs(t *testing.T) {
 	r.confirm(r.move(r.grantShard(2)), "FAILED")
 }
 
+func TestWorkCannotReleaseItsShardAndSoHideItsFailure(t *testing.T) {
+	s, c := startScript(t, true)
+	r := goReplica(s, c, func(ctx context.Context, shard *synod.Shard) error {
+		defer shard.Release()
+		<-ctx.Done()
+		return errors.New("the disk is full")
+	})
+	r.admit(r.expectJoin())
+	r.confirm(r.move(r.grantShard(1)), "FAILED")
+}
+
 func TestAReplicaJoinsAgainWithTheShardsThatItHasLost(t *testing.T) {
 	s, c := startScript(t, true)
 	r := goReplica(s, c, untilSignal)

@@ -14,7 +14,7 @@ import (
 )
 
 // Shard is one shard of a [Group]. A move ends only the context of its work. The hold stays valid until the work
-// has returned, so use [Hold.Context] and [WhileHeld] to store the position.
+// has returned, so use [Hold.Context] and [WhileHeld] to store the position. [Hold.Release] has no effect.
 type Shard struct{ *Hold }
 
 // Number returns the number of the shard, from 0.

@@ -34,6 +34,14 @@ export class Shard extends Hold {
   get moving() {
     return this.#claim.moving && this.held;
   }
+
+  /**
+   * Does nothing. A shard is released when its callback ends, because the sidecar needs the outcome.
+   * @override
+   */
+  release() {
+    return Promise.resolve();
+  }
 }
 
 /**

@@ -237,6 +237,18 @@ test("a shard that moves before its work has started is dropped", async (t) => {
   assert.deepEqual(logged, []);
 });
 
+test("work cannot release its shard, and so hide its failure", async (t) => {
+  const { client, group, admit, give, take } = await startGroupScript(t);
+  void group.run(async (shard) => {
+    await shard.release();
+    throw new Error(`held: ${shard.held}`);
+  });
+  await admit();
+  const id = await give(3);
+  assert.deepEqual(await take("drop"), { id, outcome: "JOB_OUTCOME_FAILED", error: "Error: held: true", graceful: false });
+  await client.close();
+});
+
 test("a replica joins again with the shards that it has lost", async (t) => {
   const { client, group, admit, give, end, take } = await startGroupScript(t);
   void group.run((shard) => (shard.number === 1 ? Promise.reject(new Error("no paper")) : signalOf(shard)));

@@ -355,6 +355,18 @@ def test_a_shard_that_moves_before_its_work_has_started_is_dropped(script, threa
     assert not caplog.records
 
 
+def test_work_cannot_release_its_shard_and_so_hide_its_failure(script, threads):
+    def consume(shard):
+        shard.release()
+        asyncio.run(shard.release_async())
+        raise ValueError(f"held: {shard.held}")
+
+    threads.submit(script.group.run, consume)
+    script.admit()
+    drop = {"id": script.give(3), "outcome": "JOB_OUTCOME_FAILED", "error": "ValueError: held: True", "graceful": False}
+    assert script.next_drop() == drop
+
+
 def test_a_loss_also_cancels_the_clean_up_after_a_move(script, threads):
     signals, begun = [], threading.Event()
 

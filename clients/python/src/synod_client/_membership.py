@@ -33,6 +33,12 @@ class Shard(Hold):
         """Whether the work must end although the shard is still held, so that it can store its position."""
         return self._claim.moving and self.held
 
+    def release(self) -> None:
+        """Does nothing. A shard is released when its block ends, because the sidecar needs the outcome."""
+
+    async def release_async(self) -> None:
+        """Like `release()`."""
+
 
 class Membership:
     """Keeps a place in a group on its own thread. It joins again after each loss, until it leaves."""
