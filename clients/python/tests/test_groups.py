@@ -367,6 +367,23 @@ def test_work_cannot_release_its_shard_and_so_hide_its_failure(script, threads):
     assert script.next_drop() == drop
 
 
+def test_clearing_the_signal_of_a_move_does_not_hide_a_loss(script, threads):
+    shards, over = [], threading.Event()
+    threads.submit(script.group.run, lambda shard: (shards.append(shard), over.wait(PATIENCE)))
+    script.admit()
+    id = script.give(3)
+    until(lambda: shards)
+    script.send(stop={"id": id, "reason": "MOVED", "message": ""})
+    lost = shards[0].lost
+    assert lost.wait(PATIENCE)
+    lost.clear()
+    assert not lost.is_set()
+    script.end(id, "BROKEN", "FAILED_PRECONDITION")
+    until(lambda: not shards[0].held)
+    assert lost.is_set()
+    over.set()
+
+
 def test_a_loss_also_cancels_the_clean_up_after_a_move(script, threads):
     signals, begun = [], threading.Event()
 

@@ -51,18 +51,22 @@ class _Lost(threading.Event):
     def __init__(self, claim: Claim) -> None:
         super().__init__()
         self._claim = claim
-        self._set = self._cleared = False
+        self._set = False
+        self._cleared = ""  # the signal that was cleared; a shard that moves can still be lost
+
+    def _signal(self) -> str:
+        return "loss" if isinstance(self._claim.error, LockLost) else "move" if self._claim.moving else ""
 
     def is_set(self) -> bool:
         self._claim.check()
-        return self._set or ((self._claim.moving or isinstance(self._claim.error, LockLost)) and not self._cleared)
+        return self._set or self._signal() != self._cleared
 
     def set(self) -> None:
         self._set = True
         self._claim.changes.notify()
 
     def clear(self) -> None:
-        self._set, self._cleared = False, self._claim.ended or self._claim.moving
+        self._set, self._cleared = False, self._signal()
 
     def wait(self, timeout: float | None = None) -> bool:
         deadline = math.inf if timeout is None else now() + timeout
