@@ -28,7 +28,7 @@ type GroupView struct {
 	Replicas []Replica // sorted by identity
 }
 
-// Owner returns the replica that holds a shard, and false if it has no owner at the moment.
+// Owner returns the replica that holds a shard of the number that is in force, and false if there is none.
 func (v GroupView) Owner(shard int) (Replica, bool) {
 	for _, replica := range v.Replicas {
 		if _, holds := slices.BinarySearch(replica.Shards, shard); holds && replica.ShardCount == v.Shards {

@@ -24,7 +24,9 @@ const SHARDS_MAX = 1024;
  * @typedef {object} GroupView
  * @property {number} shards the number that is in force
  * @property {Replica[]} replicas sorted by identity
- * @property {(shard: number) => Replica | undefined} owner like that of the group, without a call
+ * @property {(shard: number) => Replica | undefined} owner the holder of a shard of the number that is in force
+ * @property {(key: string | Uint8Array) => Replica | undefined} ownerOf the owner of the shard of a key. This is right
+ * also while the number of shards changes
  */
 
 /** A group, which this process can join or only read. */
@@ -104,8 +106,7 @@ export class Group {
    */
   shardOf(key) {
     check(this.shards > 0, `the group "${this.name}" has no shards; pass shards to group()`);
-    check(typeof key === "string" || ArrayBuffer.isView(key), `the key has the type ${typeof key}; use a string`);
-    return crc32(key) % this.shards;
+    return checksum(key) % this.shards;
   }
 
   /**
@@ -115,12 +116,13 @@ export class Group {
   async owner(shard) {
     const last = (this.shards || SHARDS_MAX) - 1;
     check(isBetween(shard, 0, last), `the shard is ${shard}; allowed: 0 to ${last}`);
-    return this.#toView((await this.#client.get()).group).owner(shard);
+    const { shards, replicas } = toView((await this.#client.get()).group);
+    return ownersOf(replicas, this.shards || shards).get(shard);
   }
 
   /** Returns the live replicas, sorted by identity. */
   async replicas() {
-    return this.#toView((await this.#client.get()).group).replicas;
+    return toView((await this.#client.get()).group).replicas;
   }
 
   /**
@@ -138,25 +140,45 @@ export class Group {
     for await (const { group } of messages) {
       if (!group) continue;
       const shown = [group.shards, group.replicas.map(toReplica)];
-      if (!isDeepStrictEqual(shown, previous)) yield this.#toView(group);
+      if (!isDeepStrictEqual(shown, previous)) yield toView(group);
       previous = shown;
     }
   }
+}
 
-  /**
-   * @param {{ shards: number, replicas: any[] }} group
-   * @returns {GroupView}
-   */
-  #toView(group) {
-    const replicas = group.replicas.map(toReplica);
-    const count = this.shards || group.shards; // the same number means other keys under another count
-    /** @type {Map<number, Replica>} */
-    const owners = new Map();
-    for (const replica of replicas) {
-      if (replica.shardCount === count) for (const shard of replica.shards) owners.set(shard, replica);
-    }
-    return { shards: group.shards, replicas, owner: (shard) => owners.get(shard) };
+/** @param {string | Uint8Array} key */
+function checksum(key) {
+  check(typeof key === "string" || ArrayBuffer.isView(key), `the key has the type ${typeof key}; use a string`);
+  return crc32(key);
+}
+
+/**
+ * Other replicas do not count, because the same shard has other keys under another count.
+ * @param {Replica[]} replicas
+ * @param {number} count
+ */
+function ownersOf(replicas, count) {
+  /** @type {Map<number, Replica>} */
+  const owners = new Map();
+  for (const replica of replicas) {
+    if (replica.shardCount === count) for (const shard of replica.shards) owners.set(shard, replica);
   }
+  return owners;
+}
+
+/**
+ * @param {{ shards: number, replicas: any[] }} group
+ * @returns {GroupView}
+ */
+function toView({ shards, replicas: found }) {
+  const replicas = found.map(toReplica);
+  const owners = ownersOf(replicas, shards);
+  return {
+    shards,
+    replicas,
+    owner: (shard) => owners.get(shard),
+    ownerOf: (key) => owners.get(checksum(key) % (shards || 1)), // without shards, there are no owners
+  };
 }
 
 /**

@@ -122,6 +122,19 @@ everywhere("a group without shards lists its replicas", async (connect) => {
   }
 });
 
+test("a view routes by the number of shards that is in force", async () => {
+  const router = synod.group("orders", { shards: 1000 });
+  const views = router.watch();
+  let view = (await views.next()).value;
+  assert.equal(view.ownerOf("tenant-17"), undefined);
+  const { client } = consume(sidecar.client({ namespace }), { shards: 64, maxShards: 7 });
+  while (view.replicas[0]?.shards.length !== 7) view = (await views.next()).value;
+  const [replica] = view.replicas;
+  assert.deepEqual([view.ownerOf("tenant-17"), view.owner(6), view.owner(806)], [replica, replica, undefined]);
+  assert.equal(await router.owner(6), undefined);
+  await Promise.all([views.return(), client.close()]);
+});
+
 test("maxShards gives each replica one number, and a callback can leave", async () => {
   const consumers = [1, 2].map(() => consume(sidecar.client({ namespace }), { shards: 8, maxShards: 1 }));
   await haveShares(consumers, [1, 1]);

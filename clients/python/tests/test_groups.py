@@ -137,6 +137,17 @@ def test_a_group_without_shards_lists_its_replicas(connect):
         assert any(not view.replicas for view in views)
 
 
+def test_a_view_routes_by_the_number_of_shards_that_is_in_force(connect):
+    router = connect("router").group("orders", shards=1000)
+    views = router.watch()
+    assert next(views).owner_of("tenant-17") is None
+    Consumer(connect("a"), 64, max_shards=7)
+    view = next(each for each in views if each.replicas and len(each.replicas[0].shards) == 7)
+    assert view.owner_of("tenant-17") == view.owner(6) == view.replicas[0]
+    assert view.owner(806) is None
+    assert router.owner(6) is None
+
+
 def test_max_shards_gives_each_replica_one_number(connect):
     consumers = [Consumer(connect(name), 8, max_shards=1) for name in "abc"]
     until(lambda: shares(*consumers) == [1, 1, 1])

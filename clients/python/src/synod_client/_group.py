@@ -41,8 +41,13 @@ class GroupView(NamedTuple):
     owners: dict[int, Replica]
 
     def owner(self, shard: int) -> Replica | None:
-        """Like `Group.owner()`, without a call."""
+        """Returns the replica that holds a shard of the number that is in force, or None."""
         return self.owners.get(shard)
+
+    def owner_of(self, key: str | bytes) -> Replica | None:
+        """Returns the owner of the shard of a key, or None. This is right also while the number of shards changes."""
+        checksum = _checksum(key)
+        return self.owner(checksum % self.shards) if self.shards else None
 
 
 class Group(ProcessBound):
@@ -112,14 +117,14 @@ class Group(ProcessBound):
     def shard_of(self, key: str | bytes) -> int:
         """Returns the shard of a key, which is the same in all clients: the CRC-32 of its UTF-8, modulo `shards`."""
         require(self.shards > 0, f"the group {self.name!r} has no shards; pass shards to group()")
-        require(isinstance(key, str | bytes), f"the key is {key!r:.80}; use a string")
-        return zlib.crc32(key.encode(errors="replace") if isinstance(key, str) else key) % self.shards
+        return _checksum(key) % self.shards
 
     def owner(self, shard: int) -> Replica | None:
         """Returns the replica that holds a shard, or None. It is None while another number of shards is in force."""
         last = (self.shards or SHARDS_MAX) - 1
         require(type(shard) is int and 0 <= shard <= last, f"the shard is {shard!r:.80}; allowed: 0 to {last}")
-        return self._read().owner(shard)
+        view = self._read()
+        return _owners(view.replicas, self.shards or view.shards).get(shard)
 
     def replicas(self) -> list[Replica]:
         """Returns the live replicas, sorted by identity."""
@@ -178,7 +183,7 @@ class Group(ProcessBound):
         membership.raise_refusal()
 
     def _read(self) -> GroupView:
-        return self._to_view(self._client._call("GroupService/GetGroup", {"name": self.name})["group"])
+        return _to_view(self._client._call("GroupService/GetGroup", {"name": self.name})["group"])
 
     def _follow(self) -> Progress[GroupView]:
         return follow(self._client._session(), self._client._path("observe-group", self.name), self._views)
@@ -188,14 +193,23 @@ class Group(ProcessBound):
         for message in messages:
             previous = view
             if "group" in message:
-                view = self._to_view(message["group"])
+                view = _to_view(message["group"])
             yield [view] if view and view != previous else []
 
-    def _to_view(self, group: Message) -> GroupView:
-        replicas = [_to_replica(each) for each in group["replicas"]]
-        count = self.shards or group["shards"]  # the same number means other keys under another count
-        owners = {shard: each for each in replicas if each.shard_count == count for shard in each.shards}
-        return GroupView(group["shards"], replicas, owners)
+
+def _checksum(key: str | bytes) -> int:
+    require(isinstance(key, str | bytes), f"the key is {key!r:.80}; use a string")
+    return zlib.crc32(key.encode(errors="replace") if isinstance(key, str) else key)
+
+
+def _owners(replicas: list[Replica], count: int) -> dict[int, Replica]:
+    """Other replicas do not count, because the same shard has other keys under another count."""
+    return {shard: each for each in replicas if each.shard_count == count for shard in each.shards}
+
+
+def _to_view(group: Message) -> GroupView:
+    replicas = [_to_replica(each) for each in group["replicas"]]
+    return GroupView(group["shards"], replicas, _owners(replicas, group["shards"]))
 
 
 def _to_replica(found: Message) -> Replica:

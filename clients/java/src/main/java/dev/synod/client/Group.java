@@ -91,7 +91,12 @@ public final class Group {
      */
     public Optional<ReplicaView> owner(int shard) {
         GroupView now = view();
-        return now.owner(shard, spec.getShards() == 0 ? now.shards() : spec.getShards());
+        int count = spec.getShards() == 0 ? now.shards() : spec.getShards();
+        if (shard < 0 || count > 0 && shard >= count) {
+            throw new IllegalArgumentException("the shard is %s, but the group %s has %s shards, from 0"
+                    .formatted(shard, spec.getName(), count));
+        }
+        return now.owner(shard, count);
     }
 
     /** Returns the live replicas, sorted by identity. The read is linearizable. */

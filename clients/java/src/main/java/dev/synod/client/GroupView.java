@@ -14,11 +14,7 @@ import java.util.zip.CRC32;
  * @param replicas the live replicas, sorted by identity
  */
 public record GroupView(String name, int shards, List<ReplicaView> replicas) {
-    /**
-     * Returns the replica that holds a shard; empty if it has no owner at the moment.
-     *
-     * @throws IllegalArgumentException if the shard is negative, or not below the number of shards
-     */
+    /** Returns the replica that holds a shard of the number that is in force; empty if there is none. */
     public Optional<ReplicaView> owner(int shard) {
         return owner(shard, shards);
     }
@@ -29,10 +25,6 @@ public record GroupView(String name, int shards, List<ReplicaView> replicas) {
     }
 
     Optional<ReplicaView> owner(int shard, int count) {
-        if (shard < 0 || count > 0 && shard >= count) {
-            throw new IllegalArgumentException("the shard is %s, but the group %s has %s shards, from 0"
-                    .formatted(shard, name, count));
-        }
         return replicas.stream()
                 .filter(each -> each.shardCount() == count
                         && Collections.binarySearch(each.shards(), shard) >= 0)

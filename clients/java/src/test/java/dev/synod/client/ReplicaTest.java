@@ -70,6 +70,13 @@ final class ReplicaTest {
     }
 
     @Test
+    void aViewHasNoOwnerForAShardBeyondTheNumberInForce() {
+        var previous = new ReplicaView("1", "a", Value.EMPTY, List.of(40), 64, false);
+
+        assertThat(new GroupView("orders", 32, List.of(previous)).owner(40)).isEmpty();
+    }
+
+    @Test
     void aSidecarWithoutGroupsGetsNoHold() {
         sidecar.hasGroups = false;
 
