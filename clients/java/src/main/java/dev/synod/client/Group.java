@@ -113,9 +113,7 @@ public final class Group {
                     .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
                     .getGroup());
         } catch (CoordinationException failure) {
-            boolean isUnknownCall = failure.status() == Status.Code.UNIMPLEMENTED
-                    && failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED;
-            throw isUnknownCall ? HoldStream.tooOld(HoldStream.GROUPS) : failure;
+            throw explained(failure);
         }
     }
 
@@ -132,12 +130,18 @@ public final class Group {
                 (before, message) -> message.hasGroup() || before == null
                         ? GroupView.of(spec.getName(), message.getGroup())
                         : before,
-                listener).opened();
+                listener, Group::explained).opened();
     }
 
     @Override
     public String toString() {
         return "group " + spec.getName();
+    }
+
+    private static CoordinationException explained(CoordinationException failure) {
+        boolean isUnknownCall = failure.status() == Status.Code.UNIMPLEMENTED
+                && failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED;
+        return isUnknownCall ? HoldStream.tooOld(HoldStream.GROUPS) : failure;
     }
 
     private Replica replica(@Nullable ShardTask task) {

@@ -83,6 +83,10 @@ final class ReplicaTest {
         assertThatThrownBy(() -> group.start(shard -> {})).hasMessageContaining("upgrade it to 0.8.0");
         assertThatThrownBy(group.shards(0)::join).hasMessageContaining("upgrade it to 0.8.0");
         assertThatThrownBy(group::replicas).hasMessageContaining("upgrade it to 0.8.0");
+        try (Watch watch = group.watch(view -> {})) {
+            assertThatThrownBy(() -> watch.ended().get(1, MINUTES))
+                    .hasMessageContaining("upgrade it to 0.8.0");
+        }
         assertThat(sidecar.requests).isEmpty();
     }
 
