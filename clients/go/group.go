@@ -11,6 +11,8 @@ import (
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
+const shardsMax, replicaValueBytesMax = 1024, 512
+
 // Group is a set of replicas that all work, and share a fixed number of shards evenly. Each shard has at most one
 // owner.
 type Group struct {
@@ -20,7 +22,7 @@ type Group struct {
 	value             []byte
 }
 
-// A GroupOption changes how a replica joins a group. The sidecar checks it at the join.
+// A GroupOption changes how a replica joins a group. [Group.Run] and [Group.Join] check it.
 type GroupOption func(*Group)
 
 // Shards sets the number of shards, at most 1,024. Without shards, a group only lists its replicas.
@@ -88,6 +90,20 @@ func (g *Group) request(previousShards []int32) *pb.HoldRequest_Hold {
 
 // clamped keeps a count that is too large or negative invalid, so that the sidecar refuses it.
 func clamped(count int) int32 { return int32(max(-1, min(count, math.MaxInt32))) }
+
+// checkOptions repeats checks of the sidecar, which answers only when it has a quorum.
+func (g *Group) checkOptions() error {
+	switch {
+	case g.shards < 0 || g.shards > shardsMax:
+		return invalid("Shards is %d; allowed: 0 to %d", g.shards, shardsMax)
+	case g.maxShards < 0 || g.maxShards > shardsMax:
+		return invalid("MaxShards is %d; allowed: 0 to %d", g.maxShards, shardsMax)
+	case len(g.value) > replicaValueBytesMax:
+		return &Error{Code: codes.InvalidArgument, Reason: "VALUE_TOO_LARGE",
+			Message: fmt.Sprintf("ReplicaValue has %d bytes; allowed: at most %d", len(g.value), replicaValueBytesMax)}
+	}
+	return nil
+}
 
 func invalid(format string, arguments ...any) *Error {
 	return &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID", Message: fmt.Sprintf(format, arguments...)}

@@ -27,6 +27,9 @@ type participation struct {
 }
 
 func (g *Group) takePart(ctx context.Context, work func(context.Context, *Shard) error) error {
+	if err := g.checkOptions(); err != nil {
+		return err
+	}
 	c := g.client
 	p := &participation{Group: g, work: work, handedOver: make(chan struct{}), running: map[*Hold]struct{}{},
 		previous: map[int32]*Hold{}}

@@ -70,6 +70,16 @@ func TestTheShardOfAKeyIsItsCRC32ModuloTheCount(t *testing.T) {
 	}
 }
 
+func TestOptionsBeyondTheirLimitsAreRefusedWithoutTheSidecar(t *testing.T) {
+	_, c := startScript(t, false) // it would refuse any group for another reason
+	run := func(option synod.GroupOption) error {
+		return c.Group("orders", synod.Shards(8), option).Run(t.Context(), untilSignal)
+	}
+	hasReason(t, run(synod.Shards(1025)), "ARGUMENT_INVALID", "Shards is 1025")
+	hasReason(t, run(synod.MaxShards(-1)), "ARGUMENT_INVALID", "MaxShards is -1")
+	hasReason(t, run(synod.ReplicaValue(make([]byte, 513))), "VALUE_TOO_LARGE", "512")
+}
+
 func TestASidecarWithoutGroupsGetsNoHold(t *testing.T) {
 	s, c := startScript(t, false)
 	hasReason(t, second(c.Group("orders").Replicas(t.Context())), "UNIMPLEMENTED", "0.8.0")

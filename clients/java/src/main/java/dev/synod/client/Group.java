@@ -14,10 +14,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas that all work, and share a fixed number of shards evenly. Each shard has at most one owner. The
- * sidecar checks the settings when a replica joins. This class is immutable.
+ * Replicas that all work, and share a fixed number of shards evenly. Each shard has at most one owner. This
+ * class is immutable. A setting beyond its limit causes an {@link IllegalArgumentException}.
  */
 public final class Group {
+    private static final int SHARDS_MAX = 1024;
+    private static final int VALUE_BYTES_MAX = 512;
+
     private final Client client;
     private final Replicas replicas;
     private final GroupSpec spec;
@@ -32,16 +35,23 @@ public final class Group {
 
     /** Returns this group with at most 1,024 shards. Without shards, a group only lists its replicas. */
     public Group shards(int count) {
+        checkCount("shards", count);
         return new Group(client, replicas, spec.toBuilder().setShards(count).build(), value);
     }
 
     /** Returns this group with a limit for the shards of this replica; the default of 0 is no limit. */
     public Group maxShards(int atMost) {
+        checkCount("maxShards", atMost);
         return new Group(client, replicas, spec.toBuilder().setMaxShards(atMost).build(), value);
     }
 
     /** Returns this group with what others read of this replica, such as its address; at most 512 bytes. */
     public Group value(Value shown) {
+        int bytes = shown.proto().size();
+        if (bytes > VALUE_BYTES_MAX) {
+            throw new IllegalArgumentException("the value has %s bytes; allowed for a replica: at most %s"
+                    .formatted(bytes, VALUE_BYTES_MAX));
+        }
         return new Group(client, replicas, spec, shown);
     }
 
@@ -136,6 +146,14 @@ public final class Group {
     @Override
     public String toString() {
         return "group " + spec.getName();
+    }
+
+    /** The sidecar checks this too, but only when it has a quorum. */
+    private static void checkCount(String setting, int count) {
+        if (count < 0 || count > SHARDS_MAX) {
+            throw new IllegalArgumentException(
+                    "%s is %s; allowed: 0 to %s".formatted(setting, count, SHARDS_MAX));
+        }
     }
 
     private static CoordinationException explained(CoordinationException failure) {

@@ -60,6 +60,13 @@ final class ReplicaTest {
     }
 
     @Test
+    void settingsBeyondTheirLimitsAreRefusedWithoutTheSidecar() {
+        assertThatThrownBy(() -> group.shards(1025)).hasMessage("shards is 1025; allowed: 0 to 1024");
+        assertThatThrownBy(() -> group.maxShards(-1)).hasMessage("maxShards is -1; allowed: 0 to 1024");
+        assertThatThrownBy(() -> group.value(Value.of(new byte[513]))).hasMessageContaining("at most 512");
+    }
+
+    @Test
     void replicasWithAnotherNumberOfShardsOwnNoKey() {
         var previous = new ReplicaView("1", "a", Value.EMPTY, List.of(6), 32, false);
         var current = new ReplicaView("2", "b", Value.EMPTY, List.of(6), 64, false);

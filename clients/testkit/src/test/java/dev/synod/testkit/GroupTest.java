@@ -291,7 +291,7 @@ final class GroupTest {
         Coordination client = connect("a");
 
         assertThatThrownBy(() -> orders(client, 1025).start(shard -> {})).hasMessageContaining("1025");
-        assertThatThrownBy(client.group("orders").value(Value.of(new byte[513]))::join)
+        assertThatThrownBy(() -> client.group("orders").value(Value.of(new byte[513])).join())
                 .hasMessageContaining("512");
         assertThatThrownBy(client.group("payments")::join).isInstanceOfSatisfying(CoordinationException.class,
                 denied -> assertThat(denied.reason()).isEqualTo(ERROR_REASON_PERMISSION_DENIED));

@@ -64,6 +64,7 @@ import picocli.CommandLine.Spec;
             "  synodctl group run web --value \"http://$POD_IP:8000\" -- ./serve       # only listed"})
 final class GroupRun implements Callable<Integer> {
     private static final Duration WITHOUT_LIMIT = Duration.ofDays(100_000);
+    private static final int SHARDS_MAX = 1024;
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -101,7 +102,7 @@ final class GroupRun implements Callable<Integer> {
                 Notices.OfClient notices = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
             notices.setFilter(warning -> !(warning.getThrown() instanceof ShardCommand.Failed));
-            Group group = ClientOptions.checked(() -> coordination.group(name)).value(Value.of(value));
+            Group group = ClientOptions.checked(() -> coordination.group(name).value(Value.of(value)));
             return shards == null ? runListed(group, exit) : runShards(group, shards, exit);
         }
     }
@@ -113,14 +114,14 @@ final class GroupRun implements Callable<Integer> {
                     -- ./consume; see synodctl group run --help"""
                     .formatted(name));
         }
-        if (shards != null && shards < 1) {
+        if (shards != null && (shards < 1 || shards > SHARDS_MAX)) {
             throw new CommandException(ExitStatus.USAGE,
                     "--shards is %s; allowed: 1 to 1024".formatted(shards));
         }
-        if (maxShards != null && (shards == null || maxShards < 1)) {
+        if (maxShards != null && (shards == null || maxShards < 1 || maxShards > SHARDS_MAX)) {
             throw new CommandException(ExitStatus.USAGE, shards == null
                     ? "--max-shards has no effect without --shards"
-                    : "--max-shards is %s; allowed: 1 or more".formatted(maxShards));
+                    : "--max-shards is %s; allowed: 1 to 1024".formatted(maxShards));
         }
         UserCommand.check(command); // now, and not at the first shard
     }

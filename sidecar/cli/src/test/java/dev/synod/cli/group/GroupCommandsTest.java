@@ -328,11 +328,12 @@ final class GroupCommandsTest {
 
     @ParameterizedTest
     @CsvSource({"a --shards 0 true, 1 to 1024", "a --shards 1025 true, 1025", "a:b --shards 1 true, a:b",
-        "a --max-shards 1 true, no effect", "a --shards 2 --max-shards 0 true, 1 or more",
+        "a --max-shards 1 true, no effect", "a --shards 2 --max-shards 0 true, 1 to 1024",
         "a --shards 2, no command", "a --shards 2 no-such-program, not an executable file",
-        "a --value LONG true, 512"})
-    void anInvalidSettingIsAnErrorOfUsage(String options, String named) {
-        Run run = ask("group run " + options.replace("LONG", "v".repeat(513)));
+        "a --value LONG true, 512", "a --shards 2 --max-shards 1025 true, 1 to 1024"})
+    void anInvalidSettingIsAnErrorOfUsageAlsoWithoutASidecar(String options, String named) {
+        Run run = Run.of((Object[]) "group run --timeout 200ms --endpoint %s %s"
+                .formatted(socket("none"), options.replace("LONG", "v".repeat(513))).split(" ", -1));
 
         assertThat(run.status()).as(run.err()).isEqualTo(64);
         assertThat(run.err()).contains(named);
