@@ -185,6 +185,7 @@ def test_cancelling_the_group_moves_the_shards_of_its_tasks(connect, caplog):
     ("start", "ending", "status"),
     [
         ("group.run(consume)", signal.SIGTERM, 143),
+        ("os._exit = exit_only_in_main_thread; group.run(consume)", signal.SIGTERM, 143),
         ("group.run(consume)", signal.SIGINT, -signal.SIGINT),
         ("asyncio.run(group.run_async(consume_async))", signal.SIGTERM, 143),
         ("signal.signal(signal.SIGTERM, lambda *_: synod.close()); group.run(consume)", signal.SIGTERM, 0),
@@ -193,7 +194,7 @@ def test_cancelling_the_group_moves_the_shards_of_its_tasks(connect, caplog):
 )
 def test_a_process_that_is_asked_to_stop_hands_its_shard_over(synod, start, ending, status):
     program = f"""
-import asyncio, signal, sys
+import asyncio, os, signal, sys, threading
 from synod_client import Client
 signal.signal(signal.SIGINT, signal.default_int_handler)
 synod = Client()
@@ -208,6 +209,8 @@ async def consume_async(shard):
         await asyncio.Future()
     finally:
         await synod.put_async("moved", str(shard.moving), while_held=shard)
+def exit_only_in_main_thread(status, exit=os._exit):
+    exit(status) if threading.current_thread() is threading.main_thread() else threading.Event().wait()
 {start}
 """
     with subprocess.Popen([sys.executable, "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:

@@ -1,6 +1,7 @@
 """What jobs and groups share: work that the sidecar gives out, and whose outcome it learns."""
 
 import asyncio
+import atexit
 import inspect
 import os
 import signal
@@ -99,4 +100,8 @@ def handle_termination() -> None:
         end_all_work()
         os._exit(128 + signal.SIGTERM)
 
-    signal.signal(signal.SIGTERM, lambda *_: start_thread("synod-exit", finish))
+    def terminate(*_: object) -> None:
+        atexit.register(finish)  # the main thread may return from run() first, and would exit with status 0
+        start_thread("synod-exit", finish)
+
+    signal.signal(signal.SIGTERM, terminate)
