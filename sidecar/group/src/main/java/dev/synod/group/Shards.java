@@ -55,6 +55,9 @@ final class Shards {
         }
     }
 
+    /** A few shards need not wait longer for each other than a move takes. */
+    private static final int SIGNAL_TURNS_MIN = 64;
+
     private final GroupSettings settings;
     private final GroupOwner owner;
     private final Function<GroupLock, LockClaim> requests;
@@ -63,6 +66,8 @@ final class Shards {
     private final TreeMap<Integer, Shard> shards = new TreeMap<>();
     private final BitSet stuck = new BitSet();
     private long lastStartNanos;
+    private long nextSignalNanos;
+    private int signalTurns = SIGNAL_TURNS_MIN;
 
     Shards(GroupSettings settings, GroupOwner owner, Function<GroupLock, LockClaim> requests,
             Failures failures, Alarm alarm) {
@@ -72,6 +77,7 @@ final class Shards {
         this.failures = failures;
         this.alarm = alarm;
         this.lastStartNanos = alarm.nowNanos();
+        this.nextSignalNanos = alarm.nowNanos() - Timing.SIGNALS_NANOS;
     }
 
     boolean isEmpty() {
@@ -166,7 +172,7 @@ final class Shards {
 
     private void keepRunning(Shard shard, Wishes wishes) {
         Signal signal = wishes.reasonToGo(shard.number, shard.lock.token());
-        if (signal != null) {
+        if (signal != null && takeTurnToSignal()) {
             enter(shard, Phase.SIGNALLED);
             reportIfStuck(shard);
             owner.signalled(shard.number, signal);
@@ -174,6 +180,19 @@ final class Shards {
                 && alarm.hasPassed(shard.sinceNanos + Failures.HEALTHY_NANOS)) {
             failures.recovered(shard.number);
         }
+    }
+
+    /** If all blocks ended at once, each shard would be without work until most others had moved too. */
+    private boolean takeTurnToSignal() {
+        if (!alarm.hasPassed(nextSignalNanos)) {
+            return false;
+        }
+        boolean isFirst = alarm.nowNanos() - nextSignalNanos >= Timing.SIGNALS_NANOS;
+        if (isFirst) {
+            signalTurns = Math.max(shards.size(), SIGNAL_TURNS_MIN);
+        }
+        nextSignalNanos = alarm.nowNanos() + Timing.SIGNALS_NANOS / signalTurns;
+        return true;
     }
 
     private void reportIfStuck(Shard shard) {

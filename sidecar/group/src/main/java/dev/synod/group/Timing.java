@@ -16,6 +16,9 @@ public final class Timing {
     /** How long a replica that leaves waits for successors before it signals its blocks anyway. */
     public static final long SUCCESSOR_NANOS = SECOND_NANOS;
 
+    /** Blocks are signalled one after the other, and all blocks of a replica within about this time. */
+    static final long SIGNALS_NANOS = SECOND_NANOS;
+
     /** After one to two times this, any replica takes a free shard that the planned one has not taken. */
     public static final long OVERDUE_NANOS = 5 * SECOND_NANOS;
 

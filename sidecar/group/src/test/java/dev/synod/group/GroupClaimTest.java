@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of groups without faults of the cluster, which the simulator adds. */
 final class GroupClaimTest {
@@ -104,6 +105,19 @@ final class GroupClaimTest {
 
         assertThat(fleet.shares()).containsOnly(10);
         assertThat(fleet.starts).hasSize(30);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {64, 256})
+    void aReplicaThatLeavesSignalsItsBlocksOneAfterTheOtherInAboutASecond(int shardCount) {
+        Pod leaving = fleet.settled(1, shardCount).getFirst();
+
+        leaving.claim.leave();
+        fleet.pass(0.5);
+        assertThat(leaving.signalled).hasSizeBetween(shardCount / 3, shardCount * 2 / 3);
+
+        fleet.pass(0.6);
+        assertThat(leaving.signalled).hasSize(shardCount);
     }
 
     @Test
