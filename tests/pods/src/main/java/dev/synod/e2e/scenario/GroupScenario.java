@@ -9,6 +9,7 @@ import dev.synod.e2e.judge.Owners.Moves;
 import dev.synod.e2e.kubernetes.AddedNodes;
 import dev.synod.e2e.kubernetes.InstalledScenario;
 import dev.synod.e2e.kubernetes.PodView;
+import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
@@ -27,10 +29,12 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * The replicas of a Deployment share the shards of a group. They run on three nodes, which also have the
  * voters. Each step ends when all shards have an owner, and the shares are even.
  */
+@Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 final class GroupScenario extends InstalledScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int SHARDS = 64;
+    private static final int ROLLOUTS = 3;
     private static final String KUBECTL = "kubectl -n " + PLATFORM + " ";
     /** Two replicas must be on different nodes, so that one survives the power cut. */
     private static final String POD = AddedNodes.PLACEMENT + AddedNodes.spread("workload");
@@ -63,7 +67,11 @@ final class GroupScenario extends InstalledScenario {
         shared().applyWorkload(PLATFORM, Workloads.group("orders", 3, SHARDS, shared().name(), POD));
         awaitEvenShares(3);
 
-        Moves rollout = step("a rollout of 3 replicas", 3, () -> change("rollout restart"));
+        int rolloutMoves = 0;
+        for (int i = 1; i <= ROLLOUTS; i++) {
+            rolloutMoves += step("rollout %d of 3 replicas".formatted(i), 3, () -> change("rollout restart"))
+                    .count();
+        }
         step("scaling from 3 to 6", 6, () -> change("scale --replicas=6"));
         step("scaling from 6 to 2", 2, () -> change("scale --replicas=2"));
         step("a drain", 2, this::drainTheNodeOfAReplica);
@@ -72,7 +80,8 @@ final class GroupScenario extends InstalledScenario {
         // No shard has had two owners at once, and each owner has had a greater token than the previous one.
         Findings findings = shared().judge(began);
         figure("checked grants", Integer.toString(findings.grants()));
-        assertThat(rollout.count()).as("the moves of the rollout").isBetween(SHARDS, 2 * SHARDS);
+        assertThat((double) rolloutMoves / ROLLOUTS / SHARDS).as("the moves of a shard in a rollout")
+                .isBetween(1.0, 2.0);
         assertThat(powerCut.count()).as("the moves of the power cut, in which the survivor keeps its shards")
                 .isEqualTo(SHARDS / 2);
     }
