@@ -51,6 +51,7 @@ public final class GroupClaim {
     /** Null before it has joined. */
     private @Nullable Long joinedNanos;
     private ReplicaState state = ReplicaState.STARTING;
+    private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
     private long leavingNanos;
@@ -273,7 +274,9 @@ public final class GroupClaim {
         }
         // After an outage, the other replicas in the view may belong to sessions that are about to end.
         boolean mayFollowOthers = settings.previous().isEmpty() && now.hasGroupStarted;
-        return state == ReplicaState.NEW || mayFollowOthers || hasBeenInGroup(Timing.START_NANOS)
+        // They can also vanish while its first record is on the way, so only a later view counts for good.
+        hasFollowedOthers |= mayFollowOthers && joinedNanos != null;
+        return hasFollowedOthers || mayFollowOthers || hasBeenInGroup(Timing.START_NANOS)
                 ? ReplicaState.NEW
                 : ReplicaState.STARTING;
     }

@@ -34,13 +34,14 @@ public record GroupView(long revision, List<Replica> replicas) {
                 .anyMatch(replica -> replica.usesCount() && replica.shardCount() != shardCount);
     }
 
-    /** Whether the wait for the first replicas with shards is over, so that a further one need not wait. */
-    boolean hasStarted() {
-        return replicas.stream().anyMatch(replica -> replica.shardCount() != 0 && switch (replica.state()) {
-            case STARTING -> false;
-            case NEW, SETTLED -> true;
-            case LEAVING -> !replica.held().isEmpty();
-        });
+    /** Whether another replica with shards has ended its wait for the first ones, so this one need not wait. */
+    boolean hasStartedWithout(String id) {
+        return replicas.stream().filter(other -> other.shardCount() != 0 && !other.id().equals(id))
+                .anyMatch(other -> switch (other.state()) {
+                    case STARTING -> false;
+                    case NEW, SETTLED -> true;
+                    case LEAVING -> !other.held().isEmpty();
+                });
     }
 
     /** The replica with this id; null while the group does not have its record. */

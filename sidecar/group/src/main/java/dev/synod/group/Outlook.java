@@ -40,7 +40,7 @@ final class Outlook {
         countInForce = plan.shardCount();
         isInForce = countInForce == shardCount;
         usesOtherCount = view.usesOtherCount(shardCount);
-        hasGroupStarted = view.hasStarted();
+        hasGroupStarted = view.hasStartedWithout(id);
         hasOwnRecord = own != null;
 
         int count = isInForce ? shardCount : 0;
