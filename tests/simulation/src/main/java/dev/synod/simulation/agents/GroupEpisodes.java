@@ -179,8 +179,15 @@ final class GroupEpisodes {
         group.stop(pod);
         finish(() -> {
             checkInheritance(pod);
-            moves.checkSuccessors();
+            if (canRunAllShards()) {
+                moves.checkSuccessors();
+            }
         });
+    }
+
+    /** If not, a pod takes any free shard, instead of waiting for one that is still held. */
+    private boolean canRunAllShards() {
+        return maxShards == 0 || maxShards * group.staying().size() >= shardCount;
     }
 
     private void die(GroupPod pod) {
@@ -340,7 +347,8 @@ final class GroupEpisodes {
             LongSummaryStatistics joins = group.staying().stream()
                     .mapToLong(pod -> moves.joinedMillis(Objects.requireNonNull(pod.current()).claimant()))
                     .summaryStatistics();
-            if (joins.getMax() - joins.getMin() < 2_500 && moves.hadShards(group.staying())) {
+            if (joins.getMax() - joins.getMin() < 2_500 && moves.hadShards(group.staying())
+                    && canRunAllShards()) {
                 pods.count(RETURNED_TOGETHER);
                 moves.checkSameOwners();
             }

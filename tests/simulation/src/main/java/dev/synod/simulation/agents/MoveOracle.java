@@ -125,7 +125,9 @@ final class MoveOracle {
         long pauseMillis = pods.nowMillis() - last.atMillis;
         long endsThere = earlier.stream().filter(end -> end.block.pod() == last.block.pod()).count();
         long leastMillis = Math.min(PAUSE_MILLIS << Math.min(endsThere - 1, 10), PAUSE_MILLIS_MAX);
-        Long previousMillis = pauseMillisByLock.put(block.lock(), pauseMillis);
+        // Ends in an earlier episode can make a pause longer than those of this one explain.
+        long explainedMillis = Math.min(pauseMillis, PAUSE_MILLIS << Math.min(earlier.size() - 1, 10));
+        Long previousMillis = pauseMillisByLock.put(block.lock(), explainedMillis);
         boolean hasShrunk = previousMillis != null && pauseMillis < previousMillis - AT_ONCE_MILLIS;
         if (pauseMillis < leastMillis || last.hasFailed && hasShrunk) {
             throw new Violation("group-pause",
