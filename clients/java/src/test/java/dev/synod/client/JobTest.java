@@ -14,7 +14,6 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.JobOutcome;
 import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -338,7 +339,7 @@ final class GroupTest {
     }
 
     private Set<Integer> shardsOf(String replica) {
-        Map<Integer, String> own = new ConcurrentHashMap<>(running);
+        Map<Integer, String> own = new HashMap<>(running);
         own.values().retainAll(Set.of(replica));
         return own.keySet();
     }

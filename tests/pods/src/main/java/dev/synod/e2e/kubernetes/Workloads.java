@@ -18,31 +18,29 @@ public final class Workloads {
     /** The load decides how many clusters the processor can run side by side. */
     private static final int RATE = Scenario.FULL ? 5 : 2;
 
-    private static final String POD = """
-            terminationGracePeriodSeconds: 25
-            securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-            containers:
-              - name: app
-                image: synod.e2e/workload:1
-                imagePullPolicy: IfNotPresent
-                env:
-                  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-                  - {name: SYNOD_WORKLOAD_RATE, value: "%d"}
-                  - {name: %s, value: "%s"}
-                resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 192Mi}}
-                securityContext:
-                  allowPrivilegeEscalation: false
-                  readOnlyRootFilesystem: true
-                  capabilities: {drop: [ALL]}
-            """;
-
     private static final String KEEP = "SYNOD_WORKLOAD_KEEP";
     private static final String ONE_UNAVAILABLE = "{rollingUpdate: {maxUnavailable: 1}}";
 
     private Workloads() {}
 
     private static String pod(String variable, Object value) {
-        return POD.formatted(RATE, variable, value);
+        return """
+                terminationGracePeriodSeconds: 25
+                securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+                containers:
+                  - name: app
+                    image: synod.e2e/workload:1
+                    imagePullPolicy: IfNotPresent
+                    env:
+                      - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                      - {name: SYNOD_WORKLOAD_RATE, value: "%d"}
+                      - {name: %s, value: "%s"}
+                    resources: {requests: {cpu: 10m, memory: 64Mi}, limits: {memory: 192Mi}}
+                    securityContext:
+                      allowPrivilegeEscalation: false
+                      readOnlyRootFilesystem: true
+                      capabilities: {drop: [ALL]}
+                """.formatted(RATE, variable, value);
     }
 
     /** The part of the spec of a cluster. The workload runs until its pod is deleted. */

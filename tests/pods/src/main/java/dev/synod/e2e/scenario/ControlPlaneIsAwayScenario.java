@@ -30,8 +30,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag(Scenario.LONG)
 final class ControlPlaneIsAwayScenario extends Scenario {
-    private static final Duration NAMELESS = Duration.ofSeconds(120);
-    private static final Duration AWAY = Duration.ofSeconds(300);
+    private static final Duration NAMELESS = Duration.ofMinutes(2);
+    private static final Duration AWAY = Duration.ofMinutes(5);
     private static final int PARTS = 3;
     /** The minimum number of acknowledged operations in each part: even a slow machine reaches it easily. */
     private static final long OPERATIONS_MIN = AWAY.toSeconds() / PARTS;

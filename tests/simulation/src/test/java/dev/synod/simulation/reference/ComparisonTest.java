@@ -150,7 +150,7 @@ final class ComparisonTest {
         var random = new SeededRandom(1);
         int most = 0;
         for (int i = 0; i < 3_000; i++) {
-            long session = 1 + random.below(8);
+            long session = 1L + random.below(8);
             if (random.chance(0.6)) {
                 acquire(session, LockMode.PERMIT, 1 + random.below(8), random.chance(0.3));
             } else {
