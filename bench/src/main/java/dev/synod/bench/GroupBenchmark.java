@@ -179,7 +179,7 @@ public final class GroupBenchmark {
         report.setRatio(Row.AGAINST_LOCKS, Row.GAP, Row.LOCKS);
     }
 
-    /** The leader of an election is killed while the replacement of each replica is too new to take shards. */
+    /** Leaders of an election are killed while the new replica is too new to take shards. */
     private void killReplicas(Size size, Fleet group) throws IOException, InterruptedException {
         List<Double> ofReplicas = new ArrayList<>();
         List<Double> ofLeaders = new ArrayList<>();

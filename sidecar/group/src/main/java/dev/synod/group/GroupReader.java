@@ -69,7 +69,7 @@ public final class GroupReader {
         for (KeyValue value : state.firstValues(keys, RECORDS_MAX, GroupNames.RECORD_BYTES_MAX)) {
             String id = value.key().substring(prefix.length());
             ReplicaRecord record = ReplicaRecord.decode(value.value());
-            // A key that no session deletes would be a replica that gets shards for ever, and never takes them.
+            // A key that no session deletes would be a replica that gets shards, but never takes them.
             boolean isBound = id.startsWith(Replica.id(value.session(), "")) && value.session() != 0;
             if (record != null && isBound && !id.contains("/")) {
                 found.put(id + ' ' + record.settings().shardCount(),

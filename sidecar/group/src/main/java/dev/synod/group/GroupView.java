@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public record GroupView(long revision, List<Replica> replicas) {
     /**
      * The number of shards that most replicas ask for; 0 if none does. In a tie, the number that is in use
-     * stays, and otherwise the oldest replica decides. If all replicas leave, it is the number of one of them.
+     * stays, and otherwise the oldest replica decides. If all replicas leave, it is the number of one of
+     * them.
      */
     public int shardCount() {
         int[] votes = new int[GroupSettings.SHARDS_MAX + 1];
@@ -34,7 +35,7 @@ public record GroupView(long revision, List<Replica> replicas) {
                 .anyMatch(replica -> replica.usesCount() && replica.shardCount() != shardCount);
     }
 
-    /** Whether another replica with shards has ended its wait for the first ones, so this one need not wait. */
+    /** Whether another replica with shards has ended its first wait, so that this one need not wait. */
     boolean hasStartedWithout(String id) {
         return replicas.stream().filter(other -> other.shardCount() != 0 && !other.id().equals(id))
                 .anyMatch(other -> switch (other.state()) {

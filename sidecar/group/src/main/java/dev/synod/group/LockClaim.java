@@ -59,7 +59,7 @@ final class LockClaim implements ClaimOwner {
         }
     }
 
-    /** The session has reported the loss of a grant. The grant may not have arrived yet, or be an older one. */
+    /** The session has reported the loss of a grant, which may not have arrived yet, or be an older one. */
     void noticeLoss(long ofToken) {
         claim.lost(ofToken);
         // As an event, it follows a grant that the claim has already reported.

@@ -40,7 +40,7 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
         return Bytes.of(out.toArray());
     }
 
-    /** Returns null if the value is not a record. Any client with the right to write can store such a value. */
+    /** Returns null if the value is not a record. Any client that may write can store such a value. */
     static @Nullable ReplicaRecord decode(Bytes value) {
         try {
             var in = new ByteReader(value.array());

@@ -36,7 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Replicas of one group around a real state machine, in virtual time. Each message takes a few milliseconds. */
+/** Replicas of one group around a real state machine, in virtual time. A message takes 1 to 5 ms. */
 final class Fleet {
     static final String GROUP = "default/orders";
     private static final long MILLISECOND_NANOS = 1_000_000;

@@ -231,9 +231,9 @@ final class GroupHold extends Hold implements GroupOwner {
             case Warning.NoMemory _ -> """
                     this replica of the group %s takes no further shard, because its sidecar has no memory \
                     for more holds; use more replicas or fewer shards""".formatted(name);
-            case Warning.Delayed delayed ->
-                    "this replica of the group %s cannot take shards until the cluster is repaired or has space (%s)"
-                            .formatted(name, delayed.error().reason());
+            case Warning.Delayed delayed -> """
+                    this replica of the group %s cannot take shards until the cluster is repaired or has \
+                    space (%s)""".formatted(name, delayed.error().reason());
         });
     }
 

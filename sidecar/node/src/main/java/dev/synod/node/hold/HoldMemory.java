@@ -68,7 +68,7 @@ final class HoldMemory {
         }
     }
 
-    /** Counts more or fewer claims for the shards of a group. Returns false if there is no memory for more. */
+    /** Counts more or fewer claims for the shards of a group. Returns false if more do not fit. */
     boolean changeClaims(int change, String group) {
         long bytes = (long) Math.abs(change) * (SHARD_CLAIM_BYTES + group.length());
         if (change < 0) {

@@ -6,7 +6,7 @@ import dev.synod.client.Operation;
 import dev.synod.client.Shard;
 
 /**
- * Joins a group. For each of its shards, it changes the store that the shard guards, and waits for the signal.
+ * Joins a group. For each shard, it changes the store that the shard guards, and waits for the signal.
  * The history records a shard like a lock, so that all checks of locks apply.
  */
 final class ShardWork implements Work {

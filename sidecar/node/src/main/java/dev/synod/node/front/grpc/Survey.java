@@ -58,7 +58,7 @@ final class Survey {
         });
     }
 
-    /** Begins a pass, and returns the counts of the last complete one. With few items, that is the new one. */
+    /** Begins a pass, and returns the counts of the last complete one. A short pass completes at once. */
     List<Sample> sample() {
         begin();
         return counted;
