@@ -106,10 +106,12 @@ public final class ChangedTimers extends URLClassLoader {
     }
 
     private Class<?> copyOf(String name) throws ClassNotFoundException {
-        try (InputStream file = getResourceAsStream(name.replace('.', '/') + ".class")) {
-            if (file == null) {
-                throw new ClassNotFoundException(name + " is not compiled; run Maven with -am");
-            }
+        URL location = getResource(name.replace('.', '/') + ".class");
+        if (location == null) {
+            throw new ClassNotFoundException(name + " is not compiled; run Maven with -am");
+        }
+        // After getResourceAsStream, closing this loader would close a jar that other tests are reading.
+        try (InputStream file = location.openStream()) {
             byte[] bytes = CLASSES.contains(name) ? withScaling(file.readAllBytes()) : file.readAllBytes();
             return defineClass(name, bytes, 0, bytes.length);
         } catch (IOException e) {
