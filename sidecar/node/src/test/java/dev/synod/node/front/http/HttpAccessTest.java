@@ -35,6 +35,7 @@ class HttpAccessTest {
             Route.VALUES, List.of("GET /v1/values/x 403", "PUT /v1/values/x 403", "DELETE /v1/values/x 403"),
             Route.WATCH, List.of("GET /v1/watch/x 403"),
             Route.OBSERVE, List.of("GET /v1/observe/x 403"),
+            Route.OBSERVE_GROUP, List.of("GET /v1/observe-group/x 403"),
             Route.HOLD, List.of(), // needs an upgrade; HoldTest checks its tokens and rights
             Route.STATUS, List.of("GET /v1/status 200"));
 
