@@ -164,7 +164,7 @@ final class Shards {
             keepRunning(shard, wishes);
         } else if (alarm.hasPassed(shard.sinceNanos + Timing.STUCK_NANOS)
                 && alarm.hasPassed(lastStartNanos + Timing.STUCK_NANOS)) {
-            // Otherwise the shard would seem to run for ever.
+            // Without a failure, the group would show the shard as running, although it has no block.
             failures.add(shard.number, "the client does not ask for shards", alarm.nowNanos());
             pause(shard, 0);
         }

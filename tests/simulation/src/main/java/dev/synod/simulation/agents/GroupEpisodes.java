@@ -63,7 +63,7 @@ final class GroupEpisodes {
         this.group = group;
         this.moves = group.moves();
         this.administrator = pods.newPod("administrator");
-        // With so many namespaces, the group exceeds its share for values, but not that for locks.
+        // With 128 namespaces, the share of the group is too small for values, but large enough for locks.
         this.filler = new StateFiller(pods, promises, administrator, 128, 1);
     }
 
