@@ -591,8 +591,9 @@
                     <version>${version.plugin.surefire}</version>
                     <configuration>
                         <!-- As in a member, whose memory some tests measure. Most tests end before the second compiler
-                             would pay: without it, they need a third less processor time. -->
-                        <argLine>-Xmx2g -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1</argLine>
+                             would pay: without it, they need a third less processor time. The file for perf data is
+                             written while all threads are stopped, so a busy disk would pause members and clients. -->
+                        <argLine>-Xmx2g -XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:TieredStopAtLevel=1 -XX:-UsePerfData</argLine>
                         <environmentVariables>
                             <!-- Some tests expect the error messages of the C library in English. -->
                             <LANGUAGE>C</LANGUAGE>

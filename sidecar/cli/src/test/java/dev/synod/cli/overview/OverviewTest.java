@@ -181,12 +181,12 @@ final class OverviewTest {
 
             assertThat(agent.connected()).isTrue();
             assertThat(overview.getMembersList()).singleElement().matches(Member::getLeader);
+            assertThat(overview.getLocksList()).as("after %s", overview.getHandoversList())
+                    .extracting(Entry::getName).containsExactly("default/Job", "default/job");
             assertThat(overview.getLocks(0).getHolders(0).getClaimant().getSessionId())
                     .isEqualTo(client.session().number());
             assertThat(overview.getGroups(0).getReplicas(0).getShardsCount()).isEqualTo(120);
             assertThat(overview.toString()).doesNotContain("secret", "_synod-group");
-            assertThat(overview.getLocksList()).extracting(Entry::getName)
-                    .containsExactly("default/Job", "default/job");
             assertThat(overview.getHandoversList()).hasSize(2);
         }
         assertThat(halts).isEmpty();
