@@ -139,11 +139,12 @@ public final class Linearizability<I, O, S> {
         private final long triesMax;
         private final int[] next;
         private final int[] previous;
-        private final long[] done;
+        private final OperationSet done;
         private final int[] lifted;
         private final int[] rowBefore;
         private final List<S> before = new ArrayList<>();
         private final Set<Memory> seen = new HashSet<>();
+        private long seenWords;
         private int depth;
         private int row;
         private int deepest = -1;
@@ -158,7 +159,7 @@ public final class Linearizability<I, O, S> {
             count = operations.size();
             next = new int[2 * count + 2];
             previous = new int[2 * count + 2];
-            done = new long[(count + 63) >>> 6];
+            done = new OperationSet(operations);
             lifted = new int[count];
             rowBefore = new int[count];
             List<Integer> places = new ArrayList<>(2 * count);
@@ -226,7 +227,7 @@ public final class Linearizability<I, O, S> {
                     openUntil = timeOf(firstReturn());
                     continue;
                 }
-                if (++tries > triesMax || (long) seen.size() * done.length > MEMORY_WORDS_MAX) {
+                if (++tries > triesMax || seenWords > MEMORY_WORDS_MAX) {
                     return new Verdict.NotChecked(
                             "could not be checked: no order of " + count + " operations found in " + tries
                                     + " steps");
@@ -261,10 +262,14 @@ public final class Linearizability<I, O, S> {
             if (row > 0 && limited() && tried.happened() && fitsBeforeRow(tried)) {
                 return null; // this operation did not need the row
             }
-            set(operation, true);
-            boolean isNew = seen.add(new Memory(done.clone(), after));
-            set(operation, false);
-            return isNew ? after : null;
+            done.add(operation);
+            long[] packed = done.packed();
+            done.remove(operation);
+            if (!seen.add(new Memory(packed, after))) {
+                return null;
+            }
+            seenWords += packed.length;
+            return after;
         }
 
         private boolean limited() {
@@ -275,17 +280,8 @@ public final class Linearizability<I, O, S> {
             return model.step(before.get(depth - row), tried.input(), tried.output()) != null;
         }
 
-        private void set(int operation, boolean value) {
-            long bit = 1L << (operation & 63);
-            if (value) {
-                done[operation >>> 6] |= bit;
-            } else {
-                done[operation >>> 6] &= ~bit;
-            }
-        }
-
         private void lift(int operation) {
-            set(operation, true);
+            done.add(operation);
             rowBefore[depth] = row;
             lifted[depth++] = operation;
             unlink(operation);
@@ -300,7 +296,7 @@ public final class Linearizability<I, O, S> {
 
         /** Operations are put back in the opposite order, so that they have their previous neighbours. */
         private void putBack(int operation) {
-            set(operation, false);
+            done.remove(operation);
             row = rowBefore[--depth];
             if (operations.get(operation).happened()) {
                 relink(count + operation);

@@ -13,6 +13,7 @@ import dev.synod.simulation.check.RegisterModel.Output;
 import dev.synod.simulation.check.RegisterModel.State;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityTest {
@@ -126,6 +127,19 @@ class LinearizabilityTest {
         SeededRandom random = new SeededRandom(11);
         List<Operation<Input, Output>> history = RegisterHistories.correct(random, 2_000, 8, 2, 1_000_000);
         assertThat(checker.check(history)).isInstanceOf(Verdict.Accepted.class);
+    }
+
+    @Test
+    @Tag("slow")
+    void theHistoryOfAnHourOnPodsIsJudged() {
+        List<Operation<Input, Output>> history =
+                RegisterHistories.correct(new SeededRandom(11), 70_000, 3, 0, 1_000_000);
+        long end = history.stream().mapToLong(Operation::returnedAt).max().orElseThrow();
+        assertThat(checker.check(history)).isInstanceOf(Verdict.Accepted.class);
+
+        history.add(read(9, -1, end + 1, end + 2));
+        assertThat(checker.check(history)).isInstanceOfSatisfying(Verdict.Rejected.class,
+                rejected -> assertThat(rejected.why()).contains("client 9"));
     }
 
     @Test
