@@ -5,6 +5,8 @@ import dev.synod.e2e.judge.Moment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -115,11 +117,13 @@ public abstract class Scenario {
 
     private void leaveTraces(String method) {
         Path folder = stage().traces().resolve(getClass().getSimpleName() + "." + method);
-        for (ClusterUnderTest cluster : clusters) {
+        Set<String> namespaces = new TreeSet<>(List.of(stage().namespace()));
+        clusters.forEach(cluster -> namespaces.add(cluster.namespace()));
+        for (String namespace : namespaces) {
             try {
-                Traces.leave(cluster, stage().client(), cluster.namespace(), folder.resolve(cluster.name()));
+                Traces.leave(stage().client(), namespace, folder.resolve(namespace));
             } catch (Exception e) {
-                Progress.say("    cannot save traces of " + cluster.name() + ": " + e);
+                Progress.say("    cannot save traces of " + namespace + ": " + e);
             }
         }
         Progress.say("    traces in " + folder);

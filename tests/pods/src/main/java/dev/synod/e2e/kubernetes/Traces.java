@@ -1,6 +1,7 @@
 package dev.synod.e2e.kubernetes;
 
-import io.fabric8.kubernetes.api.model.HasMetadata;
+import dev.synod.crd.CoordinationCluster;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -9,20 +10,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/** Saves information about a failure: the CoordinationCluster, pods, logs of members, and events. */
+/** Saves what a namespace has after a failure: CoordinationClusters, pods, their logs, and events. */
 final class Traces {
+    /** A workload logs each of its calls. */
+    private static final int LINES_MAX = 20_000;
+
     private Traces() {}
 
-    static void leave(ClusterUnderTest cluster, KubernetesClient client, String namespace, Path folder)
-            throws IOException {
+    static void leave(KubernetesClient client, String namespace, Path folder) throws IOException {
         Files.createDirectories(folder);
-        write(folder.resolve("cluster.yaml"), cluster.resource().get());
-        for (Pod pod : cluster.pods()) {
-            String podName = pod.getMetadata().getName();
-            write(folder.resolve(podName + ".yaml"), pod);
-            Files.writeString(folder.resolve(podName + ".log"), sidecarLog(client, namespace, podName));
+        Files.writeString(folder.resolve("clusters.yaml"), Serialization
+                .asYaml(client.resources(CoordinationCluster.class).inNamespace(namespace).list()));
+        for (Pod pod : client.pods().inNamespace(namespace).list().getItems()) {
+            String name = pod.getMetadata().getName();
+            Files.writeString(folder.resolve(name + ".yaml"), Serialization.asYaml(pod));
+            for (String container : containers(pod)) {
+                Files.writeString(folder.resolve(name + "." + container + ".log"),
+                        log(client, namespace, name, container));
+            }
         }
         List<String> events = new ArrayList<>();
         client.v1().events().inNamespace(namespace).list().getItems().forEach(event -> events.add(
@@ -31,18 +38,18 @@ final class Traces {
         Files.write(folder.resolve("events"), events);
     }
 
-    private static String sidecarLog(KubernetesClient client, String namespace, String pod) {
-        try {
-            return client.pods().inNamespace(namespace).withName(pod).inContainer(ClusterUnderTest.SIDECAR)
-                    .getLog();
-        } catch (RuntimeException gone) {
-            return "no log: " + gone;
-        }
+    private static List<String> containers(Pod pod) {
+        return Stream
+                .concat(pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
+                .map(Container::getName).toList();
     }
 
-    private static void write(Path file, @Nullable HasMetadata object) throws IOException {
-        if (object != null) {
-            Files.writeString(file, Serialization.asYaml(object));
+    private static String log(KubernetesClient client, String namespace, String pod, String container) {
+        try {
+            return client.pods().inNamespace(namespace).withName(pod).inContainer(container)
+                    .tailingLines(LINES_MAX).withReadyWaitTimeout(0).getLog();
+        } catch (RuntimeException gone) {
+            return "no log: " + gone;
         }
     }
 }
