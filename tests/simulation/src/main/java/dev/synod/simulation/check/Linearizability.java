@@ -31,16 +31,15 @@ import org.jspecify.annotations.Nullable;
  * search without these limits can show that there is none.
  */
 public final class Linearizability<I, O, S> {
-    /** The maximum size of the remembered sets in 64-bit words: 128 MiB. */
-    private static final int MEMORY_WORDS_MAX = 16 << 20;
+    /** The maximum size of the remembered pairs in 64-bit words: 256 MiB. */
+    private static final int MEMORY_WORDS_MAX = 32 << 20;
+    /** What a pair needs besides its set: the headers of objects, the entry of the table, and the state. */
+    private static final int PAIR_WORDS = 12;
 
     private final Model<I, O, S> model;
     private final long stepsMax;
 
-    /**
-     * @param stepsMax number of operations to try for one object before the search stops; 20 million take a
-     *     few seconds at most
-     */
+    /** @param stepsMax number of operations to try for one object before the search stops */
     public Linearizability(Model<I, O, S> model, long stepsMax) {
         this.model = model;
         this.stepsMax = stepsMax;
@@ -268,7 +267,7 @@ public final class Linearizability<I, O, S> {
             if (!seen.add(new Memory(packed, after))) {
                 return null;
             }
-            seenWords += packed.length;
+            seenWords += PAIR_WORDS + packed.length;
             return after;
         }
 

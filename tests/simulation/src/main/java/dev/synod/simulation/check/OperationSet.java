@@ -7,11 +7,11 @@ import java.util.stream.IntStream;
 
 /**
  * The operations that a search has completed, by their positions in the history. The search remembers a copy
- * at each step, so the size of a copy must not grow with the history.
+ * at each step, so a copy must be small even if the history is long.
  *
- * <p>Operations with an answer get their bits in the order of their calls. Their part of the set is then a
- * long row of ones, a few mixed bits, and zeros. The other operations may never be completed, so they come
- * last.
+ * <p>Operations that are known to have happened get their bits in the order of their calls. Their part of the
+ * set is then a long run of ones, a few mixed bits, and zeros. The other operations may never be completed,
+ * so they come last. A copy needs at most two words for every 64 of them.
  */
 final class OperationSet {
     private final int[] bitOf;
@@ -41,7 +41,10 @@ final class OperationSet {
         return 1L << (bitOf[operation] % Long.SIZE);
     }
 
-    /** The index and the value of each word that differs from the one before it. */
+    /**
+     * The index and the value of each word that differs from the one before it. The word before the first
+     * counts as 0. Two sets of one history are equal exactly if these arrays are equal.
+     */
     long[] packed() {
         long[] packed = new long[8];
         int length = 0;

@@ -131,7 +131,7 @@ class LinearizabilityTest {
 
     @Test
     @Tag("slow")
-    void theHistoryOfAnHourOnPodsIsJudged() {
+    void aHistoryOf70000OperationsIsChecked() {
         List<Operation<Input, Output>> history =
                 RegisterHistories.correct(new SeededRandom(11), 70_000, 3, 0, 1_000_000);
         long end = history.stream().mapToLong(Operation::returnedAt).max().orElseThrow();
