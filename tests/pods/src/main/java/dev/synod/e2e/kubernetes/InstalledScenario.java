@@ -31,6 +31,11 @@ public abstract class InstalledScenario extends Scenario {
     private @Nullable Terminal terminal;
     private @Nullable ClusterUnderTest shared;
 
+    @Override
+    List<String> otherNamespaces() {
+        return NAMESPACES;
+    }
+
     @BeforeAll
     void deleteEverything() {
         NAMESPACES.forEach(name -> TestNamespace.awaitEnd(client(), name));

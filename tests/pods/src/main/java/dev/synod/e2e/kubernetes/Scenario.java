@@ -115,9 +115,15 @@ public abstract class Scenario {
         clusters.forEach(ClusterUnderTest::close);
     }
 
+    /** The namespaces whose traces are saved besides those of the stage and the clusters. */
+    List<String> otherNamespaces() {
+        return List.of();
+    }
+
     private void leaveTraces(String method) {
         Path folder = stage().traces().resolve(getClass().getSimpleName() + "." + method);
-        Set<String> namespaces = new TreeSet<>(List.of(stage().namespace()));
+        Set<String> namespaces = new TreeSet<>(otherNamespaces());
+        namespaces.add(stage().namespace());
         clusters.forEach(cluster -> namespaces.add(cluster.namespace()));
         for (String namespace : namespaces) {
             try {

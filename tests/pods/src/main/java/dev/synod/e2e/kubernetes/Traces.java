@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Saves what a namespace has after a failure: CoordinationClusters, pods, their logs, and events. */
+/** Saves the state of a namespace after a failure: CoordinationClusters, pods, their logs, and events. */
 final class Traces {
-    /** A workload logs each of its calls. */
+    /** Only the end of each log is saved, because a workload logs every call. */
     private static final int LINES_MAX = 20_000;
 
     private Traces() {}
