@@ -367,7 +367,7 @@ public final class Ports implements AutoCloseable {
             Files.deleteIfExists(path); // left by a killed process; a running one locks the volume
             NettyServerBuilder builder = builder(
                     UnixDomainSocketAddress.of(path), applications, NioServerDomainSocketChannel::new);
-            // gRPC sets this option of TCP, and Netty would warn of it for each connection.
+            // Removes a TCP option that gRPC sets, for which Netty would log a warning at each connection.
             builder.withChildOption(ChannelOption.SO_KEEPALIVE, null);
             api.serveBy(fairly(builder), Trust.TOKEN);
             servers.add(builder.build().start());
