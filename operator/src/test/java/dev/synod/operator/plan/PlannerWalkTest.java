@@ -183,6 +183,8 @@ final class PlannerWalkTest {
                 Reason.MembersUnreachable,
                 Reason.QuorumLost, Reason.Hibernating, Reason.Hibernated, Reason.AwaitingBackup,
                 Reason.Restoring, Reason.RestoreFailed,
+                // This world has no nodes. LostVolumesTest covers their loss.
+                Reason.NodeGone,
                 // Upgrade decides about these.
                 Reason.RaisingLevel, Reason.RecordingLevel, Reason.ImageTooOld));
         assertThat(seen).containsAll(reasons.stream().map(Reason::name).toList());
