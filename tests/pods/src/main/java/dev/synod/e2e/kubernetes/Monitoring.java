@@ -132,8 +132,7 @@ public final class Monitoring implements AutoCloseable {
         String host = pod.getStatus().getPodIP();
         boolean runs = host != null && !List.of("Succeeded", "Failed").contains(pod.getStatus().getPhase());
         return Map.of("labels", labels, "targets",
-                Stream.concat(pod.getSpec().getInitContainers().stream(),
-                        pod.getSpec().getContainers().stream())
+                PodView.containers(pod)
                         .flatMap(container -> container.getPorts().stream())
                         .filter(port -> runs && endpoint.path("port").asText().equals(port.getName()))
                         .map(port -> host + ":" + port.getContainerPort()).toList());

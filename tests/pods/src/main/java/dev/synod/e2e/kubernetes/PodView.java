@@ -18,11 +18,16 @@ public final class PodView {
                                 && condition.getStatus().equals("True"));
     }
 
+    /** The specifications of its init containers and its other containers. */
+    static Stream<Container> containers(Pod pod) {
+        return Stream.concat(pod.getSpec().getInitContainers().stream(),
+                pod.getSpec().getContainers().stream());
+    }
+
     /** The specification of a container, which must exist. */
     public static Container container(Pod pod, String name) {
-        return Stream.concat(pod.getSpec().getInitContainers().stream(),
-                pod.getSpec().getContainers().stream())
-                .filter(container -> container.getName().equals(name)).findFirst().orElseThrow();
+        return containers(pod).filter(container -> container.getName().equals(name)).findFirst()
+                .orElseThrow();
     }
 
     /** The statuses of its containers, as far as the kubelet has reported them. */

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Saves the state of a namespace after a failure: CoordinationClusters, pods, their logs, and events. */
 final class Traces {
@@ -26,7 +25,7 @@ final class Traces {
         for (Pod pod : client.pods().inNamespace(namespace).list().getItems()) {
             String name = pod.getMetadata().getName();
             Files.writeString(folder.resolve(name + ".yaml"), Serialization.asYaml(pod));
-            for (String container : containers(pod)) {
+            for (String container : PodView.containers(pod).map(Container::getName).toList()) {
                 Files.writeString(folder.resolve(name + "." + container + ".log"),
                         log(client, namespace, name, container));
             }
@@ -36,12 +35,6 @@ final class Traces {
                 event.getLastTimestamp() + " " + event.getInvolvedObject().getName() + " "
                         + event.getReason() + ": " + event.getMessage()));
         Files.write(folder.resolve("events"), events);
-    }
-
-    private static List<String> containers(Pod pod) {
-        return Stream
-                .concat(pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
-                .map(Container::getName).toList();
     }
 
     private static String log(KubernetesClient client, String namespace, String pod, String container) {
