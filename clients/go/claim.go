@@ -142,6 +142,9 @@ func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) 
 		return h, nil
 	}
 	s.locked(func() { s.drop(h) })
+	if request.GetGroup() != nil {
+		h.awaitLeave() // others may see the replica before its grant arrives here
+	}
 	if isLate(context.Cause(ctx)) && !s.isSilent() {
 		err = &Error{Code: codes.Unavailable, Reason: "NO_LEADER", cause: errLate,
 			Message: "the sidecar answers, but its cluster has not decided in time; check that it has a quorum, and try again"}

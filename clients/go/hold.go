@@ -119,17 +119,18 @@ func (h *Hold) awaitConfirmation() {
 	s := h.session
 	var guaranteed time.Duration
 	s.locked(func() { guaranteed = s.guaranteedFor() })
-	ctx, cancel := context.WithTimeout(context.Background(), min(guaranteed, s.client.callLimit(), patience))
-	defer cancel()
-	h.awaitEnd(ctx)
+	h.awaitEnd(min(guaranteed, s.client.callLimit(), patience))
 }
 
-// awaitEnd waits until the sidecar has ended the hold, its session is over, or the context ends.
-func (h *Hold) awaitEnd(ctx context.Context) {
+// awaitLeave waits until the replica of a dropped place has left its group, but at most one TTL.
+func (h *Hold) awaitLeave() { h.awaitEnd(h.session.client.ttl) }
+
+// awaitEnd waits until the sidecar has ended the hold, its session is over, or the limit has passed.
+func (h *Hold) awaitEnd(limit time.Duration) {
 	select {
 	case <-h.gone:
 	case <-h.session.life.Done():
-	case <-ctx.Done():
+	case <-time.After(limit):
 	}
 }
 

@@ -142,9 +142,7 @@ func (p *participation) leave(place *Hold) {
 		close(p.handedOver)
 		return
 	}
-	inTime, cancel := context.WithTimeout(context.Background(), p.client.ttl)
-	defer cancel()
-	place.awaitEnd(inTime)
+	place.awaitLeave()
 	p.mu.Lock()
 	remaining := slices.Collect(maps.Keys(p.running))
 	p.mu.Unlock()

@@ -142,3 +142,13 @@ func TestAReplicaJoinsAgainWithTheShardsThatItHasLost(t *testing.T) {
 	loseAll(r.grantShard(3))
 	r.expectJoin(3)
 }
+
+func TestAReplicaThatIsCancelledWhileItJoinsWaitsUntilItHasLeft(t *testing.T) {
+	s, c := startScript(t, true)
+	ctx, cancel := context.WithCancel(t.Context())
+	result := inGoroutine(func() error { return c.Group("web").Join(ctx) })
+	id := s.hold()
+	cancel()
+	s.expectDrop(id, "UNSPECIFIED")
+	s.confirmLate(id, result)
+}
