@@ -81,8 +81,11 @@ class Operator:
         except (OSError, http.client.HTTPException):
             return None
 
-    def is_ready(self):
+    def assert_running(self):
         assert self.process.poll() is None, f"{self.name} has ended with status {self.process.returncode}"
+
+    def is_ready(self):
+        self.assert_running()
         return self.get("/healthz/ready") is not None
 
     def is_active(self):
@@ -91,6 +94,7 @@ class Operator:
     def metric(self, name):
         """The sum of its series."""
         series = re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.get("/metrics") or "", re.M)
+        self.assert_running()
         assert series, f"{self.name} does not report {name}"
         return sum(map(float, series))
 
