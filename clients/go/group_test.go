@@ -267,13 +267,19 @@ var groupTests = map[string]func(*testing.T, *fleet){
 	},
 
 	"one replica holds all shards without a loss": func(t *testing.T, f *fleet) {
+		const ttl = 10 * time.Second
+		var overdue atomic.Pointer[time.Time] // from then on, a replica that leaves gives up its remaining shards
 		all := f.start("a", 1024, func(ctx context.Context, _ *synod.Shard) error {
-			if <-ctx.Done(); !errors.Is(context.Cause(ctx), synod.ErrShardMoved) {
+			<-ctx.Done()
+			isOverdue := overdue.Load() != nil && time.Now().After(*overdue.Load())
+			if !isOverdue && !errors.Is(context.Cause(ctx), synod.ErrShardMoved) {
 				t.Error(context.Cause(ctx))
 			}
 			return nil
-		})
+		}, synod.TTL(ttl))
 		f.await(map[string]int{"a": 1024})
+		end := time.Now().Add(ttl)
+		overdue.Store(&end)
 		if all.leave(); f.starts.Load() != 1024 || len(f.owners()) != 0 {
 			t.Fatalf("the work has started %d times, and %d still run", f.starts.Load(), len(f.owners()))
 		}

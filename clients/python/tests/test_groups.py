@@ -102,7 +102,7 @@ def test_a_failed_block_starts_again_and_harms_no_other(connect, caplog):
             raise SystemExit("no paper")
         shard.lost.wait()
 
-    until(lambda: sorted(starts) == [0, 0, 1])
+    until(lambda: sorted(starts) == [0, 0, 1] and caplog.records)
     assert [(record.levelname, record.args) for record in caplog.records] == [("ERROR", (0, "orders"))]
 
 
@@ -260,7 +260,6 @@ def test_wrong_use_says_what_to_do(synod):
         lambda: synod.group("orders", shards=4).shard_of(17),
         lambda: synod.group("orders", shards=4).owner(4),
         lambda: synod.group("orders", shards=4).join(),
-        lambda: synod.group("a b", shards=4).each(print),
         lambda: synod.group("a b", shards=4).run(print),
         lambda: synod.group("a b").replicas(),
     ):

@@ -175,13 +175,17 @@ final class ReplicaTest {
 
         sidecar.time.sleepMachine(TTL.toNanos());
 
+        // The join does not wait for the end of the task, so it can come before the drop of the shard.
+        List<HoldRequest> requests = List.of(sidecar.next(), sidecar.next(), sidecar.next(), sidecar.next());
         List<HoldRequest.Drop> drops =
-                List.of(sidecar.next().getDrop(), sidecar.next().getDrop(), sidecar.next().getDrop());
+                requests.stream().filter(HoldRequest::hasDrop).map(HoldRequest::getDrop).toList();
         assertThat(drops).extracting(HoldRequest.Drop::getId)
                 .containsExactlyInAnyOrder(place, waiting, shard);
         assertThat(drops).filteredOn(drop -> drop.getId() == shard).extracting(HoldRequest.Drop::getOutcome)
                 .containsExactly(JOB_OUTCOME_LOST);
-        expectJoin(7);
+        assertThat(requests).filteredOn(HoldRequest::hasHold)
+                .extracting(join -> join.getHold().getGroup().getPreviousShardsList())
+                .containsExactly(List.of(7));
     }
 
     @Test

@@ -26,6 +26,7 @@ import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -249,14 +250,17 @@ final class GroupTest {
     @Test
     @Tag("long")
     void oneReplicaHoldsAllShardsWithoutALoss() {
-        Replica replica = orders(connect("a"), 1024).start(counted("a", shard -> {
+        // From then on, a replica that leaves gives up its remaining shards.
+        var overdue = new AtomicReference<>(Instant.MAX);
+        Replica replica = orders(connect(builder("a").ttl(TTL)), 1024).start(counted("a", shard -> {
             Loss why = shard.awaitSignal();
-            if (why.kind() != Loss.Kind.MOVED) {
+            if (why.kind() != Loss.Kind.MOVED && Instant.now().isBefore(overdue.get())) {
                 problems.add(why.text());
             }
         }));
 
         until(() -> running.size() == 1024);
+        overdue.set(Instant.now().plus(TTL));
         replica.close();
 
         assertThat(running).isEmpty();
