@@ -127,7 +127,8 @@ func (c *Client) whyNoTurn(ctx context.Context, name string, wait time.Duration)
 		Message: fmt.Sprintf("%s was not granted within %v; wait longer, or try again later", name, wait)}
 }
 
-// awaitGrant makes one claim, and drops it unless the caller gets the hold.
+// awaitGrant makes one claim, and drops it unless the caller gets the hold. After it has dropped a place in a group,
+// it waits for the sidecar's answer, even if the context has ended.
 func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) (_ *Hold, err error) {
 	h := newHold(ctx, s, request)
 	if s.locked(func() { err = s.claim(h, request) }); err != nil {
