@@ -266,25 +266,6 @@ var groupTests = map[string]func(*testing.T, *fleet){
 		})
 	},
 
-	"one replica holds all shards without a loss": func(t *testing.T, f *fleet) {
-		const ttl = 10 * time.Second
-		var overdue atomic.Pointer[time.Time] // from then on, a replica that leaves gives up its remaining shards
-		all := f.start("a", 1024, func(ctx context.Context, _ *synod.Shard) error {
-			<-ctx.Done()
-			isOverdue := overdue.Load() != nil && time.Now().After(*overdue.Load())
-			if !isOverdue && !errors.Is(context.Cause(ctx), synod.ErrShardMoved) {
-				t.Error(context.Cause(ctx))
-			}
-			return nil
-		}, synod.TTL(ttl))
-		f.await(map[string]int{"a": 1024})
-		end := time.Now().Add(ttl)
-		overdue.Store(&end)
-		if all.leave(); f.starts.Load() != 1024 || len(f.owners()) != 0 {
-			t.Fatalf("the work has started %d times, and %d still run", f.starts.Load(), len(f.owners()))
-		}
-	},
-
 	"with a limit of one, each replica has its own number": func(t *testing.T, f *fleet) {
 		for _, identity := range []string{"a", "b"} {
 			group := f.client(identity).Group(f.name, synod.Shards(16), synod.MaxShards(1))
@@ -317,22 +298,49 @@ var groupTests = map[string]func(*testing.T, *fleet){
 	},
 }
 
+func holdAllShards(t *testing.T, f *fleet) {
+	const ttl = 10 * time.Second
+	var overdue atomic.Pointer[time.Time] // from then on, a replica that leaves gives up its remaining shards
+	all := f.start("a", 1024, func(ctx context.Context, _ *synod.Shard) error {
+		<-ctx.Done()
+		isOverdue := overdue.Load() != nil && time.Now().After(*overdue.Load())
+		if !isOverdue && !errors.Is(context.Cause(ctx), synod.ErrShardMoved) {
+			t.Error(context.Cause(ctx))
+		}
+		return nil
+	}, synod.TTL(ttl))
+	f.await(map[string]int{"a": 1024})
+	end := time.Now().Add(ttl)
+	overdue.Store(&end)
+	if all.leave(); f.starts.Load() != 1024 || len(f.owners()) != 0 {
+		t.Fatalf("the work has started %d times, and %d still run", f.starts.Load(), len(f.owners()))
+	}
+}
+
 func TestGroups(t *testing.T) {
 	t.Parallel()
 	member := synodtest.Start(t)
+	sidecars := map[string]*synodtest.Sidecar{"member": member, "agent": startAgent(t, member)}
 	var groups atomic.Int32
+	run := func(form, name string, test func(*testing.T, *fleet)) {
+		t.Run(form+"/"+name, func(t *testing.T) {
+			group := "orders-" + strconv.Itoa(int(groups.Add(1)))
+			test(t, &fleet{t: t, sidecar: sidecars[form], name: group, running: map[int]string{}})
+		})
+	}
 	var tests sync.WaitGroup // they mostly wait, so the number of processors should not limit them
-	defer tests.Wait()
-	for form, sidecar := range map[string]*synodtest.Sidecar{"member": member, "agent": startAgent(t, member)} {
+	for form := range sidecars {
 		for name, test := range groupTests {
 			tests.Add(1)
 			go func() {
 				defer tests.Done()
-				t.Run(form+"/"+name, func(t *testing.T) {
-					group := "orders-" + strconv.Itoa(int(groups.Add(1)))
-					test(t, &fleet{t: t, sidecar: sidecar, name: group, running: map[int]string{}})
-				})
+				run(form, name, test)
 			}()
 		}
+	}
+	tests.Wait()
+	// These run alone. On a busy machine, their requests would delay the sessions of the other tests.
+	for form := range sidecars {
+		run(form, "one replica holds all shards without a loss", holdAllShards)
 	}
 }
