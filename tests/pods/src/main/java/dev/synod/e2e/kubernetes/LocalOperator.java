@@ -102,7 +102,9 @@ public final class LocalOperator implements AutoCloseable {
      * Whether a line in the log of an operator reports a fault: an error, or a warning of the API server.
      */
     static boolean isFault(String line) {
-        return line.contains(" level=error ") || line.contains("Exception in thread")
+        // After a restart, an API server refuses watches until its caches are filled. The client tries again.
+        boolean isRefusedWatch = line.contains(" logger=AbstractWatchManager ") && line.contains("code=429");
+        return (line.contains(" level=error ") && !isRefusedWatch) || line.contains("Exception in thread")
                 || line.contains("the API server warns about");
     }
 
