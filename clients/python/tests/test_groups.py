@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 
 import pytest
-from support import PATIENCE, Proxy, Script, run, until
+from support import PATIENCE, Proxy, Script, run, settle, until
 
 from synod_client import AccessDenied, Client, InvalidArgument, SynodError
 
@@ -251,6 +251,7 @@ def test_wrong_use_says_what_to_do(synod):
     async def coroutine(shard):
         pass
 
+    settle(synod)  # each() does not wait for a session that opens slowly, and would only log the refusal
     for call in (
         lambda: synod.group("orders", shards=1025),
         lambda: synod.group("orders", shards=4, max_shards=0),
@@ -260,6 +261,7 @@ def test_wrong_use_says_what_to_do(synod):
         lambda: synod.group("orders", shards=4).shard_of(17),
         lambda: synod.group("orders", shards=4).owner(4),
         lambda: synod.group("orders", shards=4).join(),
+        lambda: synod.group("a b", shards=4).each(print),
         lambda: synod.group("a b", shards=4).run(print),
         lambda: synod.group("a b").replicas(),
     ):

@@ -183,9 +183,8 @@ final class ReplicaTest {
                 .containsExactlyInAnyOrder(place, waiting, shard);
         assertThat(drops).filteredOn(drop -> drop.getId() == shard).extracting(HoldRequest.Drop::getOutcome)
                 .containsExactly(JOB_OUTCOME_LOST);
-        assertThat(requests).filteredOn(HoldRequest::hasHold)
-                .extracting(join -> join.getHold().getGroup().getPreviousShardsList())
-                .containsExactly(List.of(7));
+        assertThat(requests).filteredOn(HoldRequest::hasHold).singleElement()
+                .satisfies(request -> assertJoin(request.getHold(), 7));
     }
 
     @Test
@@ -257,9 +256,13 @@ final class ReplicaTest {
 
     private long expectJoin(Integer... previousShards) throws InterruptedException {
         HoldRequest.Hold hold = sidecar.next().getHold();
+        assertJoin(hold, previousShards);
+        return hold.getId();
+    }
+
+    private static void assertJoin(HoldRequest.Hold hold, Integer... previousShards) {
         assertThat(hold.getGroup().getName()).isEqualTo("orders");
         assertThat(hold.getGroup().getPreviousShardsList()).containsExactly(previousShards);
-        return hold.getId();
     }
 
     private void admit(long id) throws InterruptedException {
