@@ -3,6 +3,7 @@ package dev.synod.operator.queue;
 import dev.synod.operator.queue.Task.Outcome;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Tasks for new and changed objects go first, then the routine, then tasks that hung in their last
  *   turn. Within each rank, the namespaces take turns.
+ *   <li>A lower rank still gets a share of the turns. Otherwise an operator that always has work would never
+ *   renew a certificate whose last request timed out.
  *   <li>A few tasks run at a time, and at most half of them for one namespace.
  *   <li>A task that has run for a second no longer counts as one of these, because it only waits, for example
  *   for a policy webhook. Otherwise a few teams that break together would occupy all workers.
@@ -33,6 +37,8 @@ final class TurnOrder {
     static final int RUNNING_MAX = 64;
     /** Of the tasks that hung in their last turn; at most one of them for each namespace. */
     static final int HANGING_MAX = 4;
+    /** The starts in a row for which a rank with a task that could start is passed over. */
+    static final int PASSED_OVER_MAX = 16;
     static final Duration HANGS_AFTER = Duration.ofSeconds(1);
     static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     static final Duration PAUSE_MAX = Duration.ofMinutes(1);
@@ -63,11 +69,48 @@ final class TurnOrder {
         }
     }
 
+    /** The tasks of one rank that are due. */
+    private static final class Line {
+        /** The namespace that was served last is at the end. */
+        private final SequencedMap<String, NavigableSet<Entry>> byNamespace = new LinkedHashMap<>();
+        private int passedOver;
+
+        void add(Entry entry) {
+            byNamespace.computeIfAbsent(entry.task.namespace(),
+                    _ -> new TreeSet<>(Comparator.comparingLong(it -> it.number))).add(entry);
+        }
+
+        void remove(Entry entry) {
+            byNamespace.computeIfPresent(entry.task.namespace(), (_, ofNamespace) -> {
+                ofNamespace.remove(entry);
+                return ofNamespace.isEmpty() ? null : ofNamespace;
+            });
+        }
+
+        @Nullable
+        Entry first(Predicate<Entry> mayStart) {
+            return byNamespace.values().stream().map(NavigableSet::first).filter(mayStart).findFirst()
+                    .orElse(null);
+        }
+
+        void served(String namespace) {
+            passedOver = 0;
+            NavigableSet<Entry> rest = byNamespace.get(namespace);
+            if (rest != null) {
+                byNamespace.putLast(namespace, rest);
+            }
+        }
+
+        int size() {
+            return byNamespace.values().stream().mapToInt(NavigableSet::size).sum();
+        }
+    }
+
     private final Map<Task, Entry> entries = new HashMap<>();
     private final NavigableSet<Entry> planned = new TreeSet<>(
             Comparator.<Entry>comparingLong(it -> it.dueNanos).thenComparingLong(it -> it.number));
-    /** By namespace. The one that was served last is at the end. */
-    private final SequencedMap<String, NavigableSet<Entry>> due = new LinkedHashMap<>();
+    /** Sorted from the highest rank to the lowest. */
+    private final Map<Rank, Line> due = new EnumMap<>(Rank.class);
     private final Map<Task, Entry> running = new HashMap<>();
     private long numbers;
 
@@ -97,24 +140,24 @@ final class TurnOrder {
     Task start(long nowNanos) {
         while (!planned.isEmpty() && planned.first().dueNanos <= nowNanos) {
             Entry entry = planned.removeFirst();
-            due.computeIfAbsent(entry.task.namespace(), _ -> new TreeSet<>(
-                    Comparator.comparing(Entry::rank).thenComparingLong(it -> it.number))).add(entry);
+            lineOf(entry).add(entry);
         }
         Entry next = hasFreeWorker(nowNanos) ? choose() : null;
         if (next == null) {
             return null;
         }
         withdraw(next.task);
-        NavigableSet<Entry> rest = due.get(next.task.namespace());
-        if (rest != null) {
-            due.putLast(next.task.namespace(), rest);
-        }
+        lineOf(next).served(next.task.namespace());
         next.isRunning = true;
         next.isChanged = false;
         next.dueNanos = NEVER;
         next.startedNanos = nowNanos;
         running.put(next.task, next);
         return next.task;
+    }
+
+    private Line lineOf(Entry entry) {
+        return due.computeIfAbsent(entry.rank(), _ -> new Line());
     }
 
     private boolean hasFreeWorker(long nowNanos) {
@@ -128,10 +171,13 @@ final class TurnOrder {
 
     private @Nullable Entry choose() {
         Entry best = null;
-        for (NavigableSet<Entry> ofNamespace : due.values()) {
-            Entry first = ofNamespace.first();
-            if ((best == null || first.rank().compareTo(best.rank()) < 0) && mayStart(first)) {
-                best = first;
+        for (Line line : due.values()) {
+            Entry first = line.first(this::mayStart);
+            if (first != null) {
+                if (best == null || line.passedOver >= PASSED_OVER_MAX) {
+                    best = first;
+                }
+                line.passedOver++; // until it is served
             }
         }
         return best;
@@ -174,10 +220,7 @@ final class TurnOrder {
     private Entry withdraw(Task task) {
         Entry entry = entries.computeIfAbsent(task, Entry::new);
         planned.remove(entry);
-        due.computeIfPresent(task.namespace(), (_, ofNamespace) -> {
-            ofNamespace.remove(entry);
-            return ofNamespace.isEmpty() ? null : ofNamespace;
-        });
+        lineOf(entry).remove(entry);
         return entry;
     }
 
@@ -198,7 +241,7 @@ final class TurnOrder {
 
     /** The number of tasks that are due, but have not started. */
     int waiting() {
-        return due.values().stream().mapToInt(NavigableSet::size).sum();
+        return due.values().stream().mapToInt(Line::size).sum();
     }
 
     /** The number of tasks whose last turn has failed. */

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TurnOrderTest {
     private static final Outcome DONE = new Outcome.Done();
@@ -95,6 +97,31 @@ final class TurnOrderTest {
 
         order.changed(broken.getLast(), now);
         assertThat(startAll()).as("after a repair").containsExactly(broken.getLast());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"busy", "other"})
+    void lowerRanksGetAShareOfAnOperatorThatAlwaysHasWork(String namespace) {
+        Task hung = new Work(namespace, 1);
+        routine(hung);
+        startAll();
+        pass(TIMEOUT);
+        order.end(hung, FAILED, now);
+        pass(TurnOrder.PAUSE_MIN);
+        Task checked = new Work(namespace, 2);
+        routine(checked);
+
+        Task changing = new Work("busy", 0);
+        List<Task> started = new ArrayList<>();
+        while (started.size() < 3 * TurnOrder.PASSED_OVER_MAX) {
+            order.changed(changing, now);
+            started.add(order.start(now));
+            order.end(started.getLast(), new Outcome.Again(Duration.ZERO), now);
+        }
+        assertThat(started.subList(0, TurnOrder.PASSED_OVER_MAX)).containsOnly(changing);
+        assertThat(started.subList(TurnOrder.PASSED_OVER_MAX, TurnOrder.PASSED_OVER_MAX + 3))
+                .containsExactly(hung, checked, changing);
+        assertThat(started).filteredOn(task -> !task.equals(changing)).hasSize(3);
     }
 
     @Test
