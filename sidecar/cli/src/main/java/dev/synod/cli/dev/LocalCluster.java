@@ -139,6 +139,7 @@ public final class LocalCluster implements AutoCloseable {
 
     private void refuseTakenPorts() {
         for (MemberPlan member : plan.members()) {
+            member.ports().reserve(); // for a cluster that was kept; a new one has reserved its ports
             for (int port : member.ports().all()) {
                 if (!PortBlock.isFree(port)) {
                     throw new CommandException(ExitStatus.UNAVAILABLE, """

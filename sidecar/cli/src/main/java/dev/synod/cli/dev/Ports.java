@@ -46,13 +46,31 @@ record Ports(int api, int peers, int admin, int probes, int http) {
     }
 
     /**
-     * Ports of a member by its place: 7400 to 7404, 7410 to 7414, and so on. If one of them is in use, any
-     * free ports.
+     * Ports of a member by its place: 7400 to 7404, 7410 to 7414, and so on. If one of them is in use or
+     * reserved, any free ports.
      */
     static Ports ofMember(int place) {
         int first = FIRST + STEP * place;
-        List<Integer> wanted = IntStream.range(first, first + COUNT).boxed().toList();
-        return place < MEMBERS_MAX && wanted.stream().allMatch(PortBlock::isFree) ? of(wanted) : any();
+        Ports wanted = of(IntStream.range(first, first + COUNT).boxed().toList());
+        return place < MEMBERS_MAX && wanted.reserve() ? wanted : any();
+    }
+
+    /**
+     * Keeps other commands from choosing these ports. A member needs seconds until it listens, so two
+     * commands that start together would otherwise talk to each other's members.
+     *
+     * @return false if they are in use, or already reserved
+     */
+    boolean reserve() {
+        try {
+            PortBlock block = PortBlock.reserveExactly(all());
+            if (block != null) {
+                RESERVED.add(block);
+            }
+            return block != null;
+        } catch (IOException e) {
+            throw unavailable(e);
+        }
     }
 
     /** Ports that no program uses. */
@@ -62,9 +80,12 @@ record Ports(int api, int peers, int admin, int probes, int http) {
             RESERVED.add(block);
             return of(block.ports());
         } catch (IOException e) {
-            throw new CommandException(ExitStatus.UNAVAILABLE,
-                    "no free port on 127.0.0.1: " + e.getMessage() + "; stop other programs and try again",
-                    e);
+            throw unavailable(e);
         }
+    }
+
+    private static CommandException unavailable(IOException e) {
+        return new CommandException(ExitStatus.UNAVAILABLE,
+                "no free port on 127.0.0.1: " + e.getMessage() + "; stop other programs and try again", e);
     }
 }

@@ -103,6 +103,13 @@ final class LocalModeTest {
     }
 
     @Test
+    void twoClustersThatStartTogetherGetDifferentPorts() {
+        // With a place that no other test uses, because the usual ones may already be reserved.
+        Ports first = Ports.ofMember(70);
+        assertThat(Ports.ofMember(70).all()).doesNotContainAnyElementsOf(first.all());
+    }
+
+    @Test
     void aClusterWhoseOutputCannotBeWrittenEndsWith74() {
         Run run = Run.to(Run.failing("No space left on device"), "dev", "-f", file, "--keep-data", data);
         assertSaid(run, 74, "standard output cannot be written: No space left on device");

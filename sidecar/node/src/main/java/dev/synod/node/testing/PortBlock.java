@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Free TCP ports of loopback, for a process that starts later or starts again.
  *
- * <p>The ports are below the ephemeral range. A UDP socket on the first port marks the block as reserved,
+ * <p>It chooses ports below the ephemeral range. A UDP socket on the last port marks a block as reserved,
  * also for other processes.
  */
 public final class PortBlock implements AutoCloseable {
@@ -25,9 +25,10 @@ public final class PortBlock implements AutoCloseable {
     private final DatagramSocket marker;
     private final List<Integer> ports;
 
-    private PortBlock(int first) throws IOException {
-        ports = IntStream.range(first, first + SIZE).boxed().toList();
-        marker = new DatagramSocket(first, InetAddress.getLoopbackAddress());
+    private PortBlock(List<Integer> ports) throws IOException {
+        this.ports = List.copyOf(ports);
+        // Not the first one, because DDS, as in ROS 2, uses the UDP ports 7400 and 7410.
+        this.marker = new DatagramSocket(ports.getLast(), InetAddress.getLoopbackAddress());
     }
 
     /** Reserves a block until it is closed. Keep a reference, or the garbage collector closes it. */
@@ -46,8 +47,13 @@ public final class PortBlock implements AutoCloseable {
 
     /** Reserves the block that begins with this port; null if it is taken, or if a port is in use. */
     static @Nullable PortBlock reserveAt(int first) throws IOException {
+        return reserveExactly(IntStream.range(first, first + SIZE).boxed().toList());
+    }
+
+    /** The same for a block of these ports. */
+    public static @Nullable PortBlock reserveExactly(List<Integer> ports) throws IOException {
         try {
-            var block = new PortBlock(first);
+            var block = new PortBlock(ports);
             if (block.ports.stream().allMatch(PortBlock::isFree)) {
                 return block;
             }
@@ -70,7 +76,7 @@ public final class PortBlock implements AutoCloseable {
         }
     }
 
-    /** Returns its eight ports. */
+    /** Returns its ports: eight, unless the caller has chosen them. */
     public List<Integer> ports() {
         return ports;
     }
