@@ -37,7 +37,7 @@ final class TurnOrder {
     static final int RUNNING_MAX = 64;
     /** Of the tasks that hung in their last turn; at most one of them for each namespace. */
     static final int HANGING_MAX = 4;
-    /** The starts in a row for which a rank with a task that could start is passed over. */
+    /** How many starts in a row may skip a rank whose next task could start. */
     static final int PASSED_OVER_MAX = 16;
     static final Duration HANGS_AFTER = Duration.ofSeconds(1);
     static final Duration PAUSE_MIN = Duration.ofSeconds(1);
