@@ -139,9 +139,8 @@ public final class LocalCluster implements AutoCloseable {
 
     private void refuseTakenPorts() {
         for (MemberPlan member : plan.members()) {
-            member.ports().reserve(); // for a cluster that was kept; a new one has reserved its ports
             for (int port : member.ports().all()) {
-                if (!PortBlock.isFree(port)) {
+                if (!PortBlock.isFree(port) || member.ports().areClaimedByAnother()) {
                     throw new CommandException(ExitStatus.UNAVAILABLE, """
                             port %s of %s is used by another program: stop it, or create a cluster in \
                             another folder"""

@@ -22,6 +22,8 @@ record Ports(int api, int peers, int admin, int probes, int http) {
     private static final int FIRST = 7_400;
     private static final int STEP = 10;
     private static final int MEMBERS_MAX = 71;
+    /** Stands for the usual ports of all members. No member listens on it. */
+    private static final int CLAIM = 7_409;
     /** One block for each process that this command starts, kept until the command ends. */
     private static final List<PortBlock> RESERVED = new CopyOnWriteArrayList<>();
 
@@ -46,28 +48,35 @@ record Ports(int api, int peers, int admin, int probes, int http) {
     }
 
     /**
-     * Ports of a member by its place: 7400 to 7404, 7410 to 7414, and so on. If one of them is in use or
-     * reserved, any free ports.
+     * Ports of a member by its place: 7400 to 7404, 7410 to 7414, and so on. If one of them is in use, or
+     * another command has claimed them, any free ports.
      */
     static Ports ofMember(int place) {
         int first = FIRST + STEP * place;
-        Ports wanted = of(IntStream.range(first, first + COUNT).boxed().toList());
-        return place < MEMBERS_MAX && wanted.reserve() ? wanted : any();
+        List<Integer> wanted = IntStream.range(first, first + COUNT).boxed().toList();
+        boolean isUsable = place < MEMBERS_MAX && wanted.stream().allMatch(PortBlock::isFree);
+        return isUsable && claimUsual() ? of(wanted) : any();
+    }
+
+    /** Whether these are the usual ports of the first member, and another command has claimed them. */
+    boolean areClaimedByAnother() {
+        return api == FIRST && !claimUsual();
     }
 
     /**
-     * Keeps other commands from choosing these ports. A member needs seconds until it listens, so two
-     * commands that start together would otherwise talk to each other's members.
-     *
-     * @return false if they are in use, or already reserved
+     * Claims the usual ports until this command ends; false if another one has them. A member needs seconds
+     * until it listens, so two commands that start together would otherwise talk to each other's members.
      */
-    boolean reserve() {
+    private static synchronized boolean claimUsual() {
+        if (RESERVED.stream().anyMatch(block -> block.ports().contains(CLAIM))) {
+            return true;
+        }
         try {
-            PortBlock block = PortBlock.reserveExactly(all());
-            if (block != null) {
-                RESERVED.add(block);
+            PortBlock claim = PortBlock.reserveAt(CLAIM, 1);
+            if (claim != null) {
+                RESERVED.add(claim);
             }
-            return block != null;
+            return claim != null;
         } catch (IOException e) {
             throw unavailable(e);
         }

@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -103,10 +104,37 @@ final class LocalModeTest {
     }
 
     @Test
-    void twoClustersThatStartTogetherGetDifferentPorts() {
-        // With a place that no other test uses, because the usual ones may already be reserved.
-        Ports first = Ports.ofMember(70);
-        assertThat(Ports.ofMember(70).all()).doesNotContainAnyElementsOf(first.all());
+    void anotherCommandAvoidsTheUsualPortsBeforeAMemberListensOnThem() throws Exception {
+        // If this process does not get them, another one has claimed them, or uses them.
+        Plan starting = Plan.of(ClusterFile.read(file));
+
+        assertThat(devInAnotherProcess()).startsWith("0:");
+        Plan kept = Plan.read(data.resolve("cluster"));
+        assertThat(kept.members()).extracting(member -> member.ports().api())
+                .doesNotContainAnyElementsOf(
+                        starting.members().stream().map(it -> it.ports().api()).toList());
+
+        if (starting.members().getFirst().ports().api() == 7_400) {
+            String usual = "7400 7401 7402 7403 7404";
+            String own = kept.members().getFirst().ports().all().stream().map(String::valueOf)
+                    .collect(Collectors.joining(" "));
+            Files.writeString(data.resolve("cluster"),
+                    Files.readString(data.resolve("cluster")).replace(own, usual));
+            assertThat(devInAnotherProcess()).startsWith("69:").contains("port 7400 of member-0 is used");
+        }
+    }
+
+    /** Returns the exit status and the output. */
+    private String devInAnotherProcess() throws Exception {
+        Process dev = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp", System.getProperty("java.class.path"), Main.class.getName(), "dev", "-f",
+                file.toString(), "--keep-data", data.toString(), "--quiet", "--", "true")
+                .redirectErrorStream(true).redirectOutput(folder.resolve("said").toFile()).start();
+        try {
+            return dev.waitFor() + ": " + Files.readString(folder.resolve("said"));
+        } finally {
+            dev.destroy();
+        }
     }
 
     @Test

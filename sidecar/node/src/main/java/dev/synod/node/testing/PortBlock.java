@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Free TCP ports of loopback, for a process that starts later or starts again.
  *
- * <p>It chooses ports below the ephemeral range. A UDP socket on the last port marks a block as reserved,
+ * <p>The ports are below the ephemeral range. A UDP socket on the first port marks the block as reserved,
  * also for other processes.
  */
 public final class PortBlock implements AutoCloseable {
@@ -25,10 +25,9 @@ public final class PortBlock implements AutoCloseable {
     private final DatagramSocket marker;
     private final List<Integer> ports;
 
-    private PortBlock(List<Integer> ports) throws IOException {
-        this.ports = List.copyOf(ports);
-        // Not the first one, because DDS, as in ROS 2, uses the UDP ports 7400 and 7410.
-        this.marker = new DatagramSocket(ports.getLast(), InetAddress.getLoopbackAddress());
+    private PortBlock(int first, int size) throws IOException {
+        ports = IntStream.range(first, first + size).boxed().toList();
+        marker = new DatagramSocket(first, InetAddress.getLoopbackAddress());
     }
 
     /** Reserves a block until it is closed. Keep a reference, or the garbage collector closes it. */
@@ -47,13 +46,13 @@ public final class PortBlock implements AutoCloseable {
 
     /** Reserves the block that begins with this port; null if it is taken, or if a port is in use. */
     static @Nullable PortBlock reserveAt(int first) throws IOException {
-        return reserveExactly(IntStream.range(first, first + SIZE).boxed().toList());
+        return reserveAt(first, SIZE);
     }
 
-    /** The same for a block of these ports. */
-    public static @Nullable PortBlock reserveExactly(List<Integer> ports) throws IOException {
+    /** Reserves {@code size} ports from {@code first} on; null if they are taken, or if one is in use. */
+    public static @Nullable PortBlock reserveAt(int first, int size) throws IOException {
         try {
-            var block = new PortBlock(ports);
+            var block = new PortBlock(first, size);
             if (block.ports.stream().allMatch(PortBlock::isFree)) {
                 return block;
             }
@@ -76,7 +75,7 @@ public final class PortBlock implements AutoCloseable {
         }
     }
 
-    /** Returns its ports: eight, unless the caller has chosen them. */
+    /** Returns its ports: eight, unless the caller has chosen the size. */
     public List<Integer> ports() {
         return ports;
     }
