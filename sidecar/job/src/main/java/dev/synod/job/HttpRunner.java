@@ -132,6 +132,7 @@ public final class HttpRunner {
                     message));
         }
         lastEnding = reason;
+        isUnreported |= !isDropped; // only a drop stores a refusal
         if (phase == Phase.RUNNING && !job.settings().hasSignal()) {
             host.warn("the run of the job %s continues without its lock: %s".formatted(job.name(), message));
             idle(TTL_NANOS); // the next hold would close a session that may still keep other pods away
@@ -310,7 +311,7 @@ public final class HttpRunner {
             host.warn("this pod takes no run of the job %s for now: %s".formatted(job.name(), why));
         }
         obstacle = why;
-        isUnreported = isStandby;
+        isUnreported = isStandby || !hasHold;
         lookedNanos = host.nowNanos();
         drop(new Report(Outcome.NOT_STARTED, why, isStandby));
     }

@@ -133,6 +133,10 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return new JobRecord(settings, writer, mark, next, all, asked, isOfOldSidecar, refusal);
     }
 
+    private JobRecord with(Refusal other) {
+        return new JobRecord(settings, writer, mark, next, runs, requests, isOfOldSidecar, other);
+    }
+
     /** The run that has not ended, if it has this token. */
     @Nullable
     Run runningWith(long token) {
@@ -208,10 +212,12 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         }
         Details before = run.details();
         boolean hasSucceeded = report.outcome() == Outcome.SUCCEEDED;
+        boolean isGivenBack = report.outcome() == Outcome.NOT_STARTED;
         if (before.isStopped() && (signal != null || !hasSucceeded)) {
-            return withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
+            return with(isGivenBack ? refusalAfter(client, report) : refusal)
+                    .withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
         }
-        if (report.outcome() == Outcome.NOT_STARTED) {
+        if (isGivenBack) {
             return givenBack(run, refusalAfter(client, report));
         }
         Outcome outcome = signal == null ? report.outcome() : Outcome.FAILED;
@@ -225,9 +231,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
                 outcome == Outcome.FAILED && !hasSucceeded && failures <= client.settings.stored.retries();
         long retryMillis =
                 isRetried ? client.nowMillis + client.settings.retryDelayMillis(failures, mark) : 0;
-        var unrefused =
-                new JobRecord(settings, writer, mark, next, runs, requests, isOfOldSidecar, Refusal.NONE);
-        return unrefused
+        return with(Refusal.NONE)
                 .withNewest(run.ended(outcome, durationMillis, new Details(before.trigger(), losses, failures,
                         retryMillis, Run.Stop.NONE, outcome == Outcome.SUCCEEDED ? "" : error)));
     }

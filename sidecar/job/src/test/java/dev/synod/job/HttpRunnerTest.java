@@ -2,9 +2,11 @@ package dev.synod.job;
 
 import static dev.synod.job.Replicas.SECOND_NANOS;
 import static dev.synod.job.Run.Outcome.LOST;
+import static dev.synod.job.Run.Outcome.STOPPED;
 import static dev.synod.job.Run.Outcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.claim.CallError;
 import dev.synod.job.JobRecord.State;
 import dev.synod.job.Replicas.Replica;
 import dev.synod.job.RunnerHost.Role;
@@ -34,6 +36,8 @@ final class HttpRunnerTest {
         private Stage stage = Stage.SERVING;
         private Role role = Role.LEADER;
         private String problem = "";
+        private boolean hasSlowChecks;
+        private Runnable endCheck = () -> {};
         private long guaranteedNanos = HttpRunner.TTL_NANOS;
         private boolean isRetired;
         private int grants;
@@ -126,7 +130,10 @@ final class HttpRunnerTest {
 
         @Override
         public void check(Consumer<String> checked) {
-            answers.add(() -> checked.accept(problem));
+            endCheck = () -> answers.add(() -> checked.accept(problem));
+            if (!hasSlowChecks) {
+                endCheck.run();
+            }
         }
 
         @Override
@@ -207,6 +214,63 @@ final class HttpRunnerTest {
         pod.pass(2 * 60);
 
         assertThat(job.record().problem(job.now)).contains("not ready");
+    }
+
+    /** A new leader that is not ready checks its server for a run. The record has the reason of a standby. */
+    private Pod checkingAfterAStandby() throws InvalidJobException {
+        Pod pod = new Pod("replica=leader schedule='@every 1m'");
+        pod.role = Role.STANDBY;
+        pod.pass(60);
+        assertThat(job.record().refusal().text()).endsWith("it does not lead its election");
+
+        pod.role = Role.LEADER;
+        pod.problem = "not ready";
+        pod.hasSlowChecks = true;
+        pod.pass(1);
+        pod.endCheck.run(); // the one without a hold
+        pod.pass(1);
+        pod.hasSlowChecks = false;
+        assertThat(job.record().isRunning()).isTrue();
+        return pod;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STOP", "FORCE_STOP"})
+    void theReasonOfALeaderIsStoredIfItsRunIsStoppedDuringTheCheck(Control stop) throws InvalidJobException {
+        Pod pod = checkingAfterAStandby();
+
+        job.control(stop);
+        pod.endCheck.run();
+        pod.pass(1);
+
+        assertThat(job.outcomes()).containsExactly(STOPPED);
+        assertThat(job.record().refusal().text()).endsWith("not ready");
+    }
+
+    @Test
+    void aLeaderRepeatsItsReasonIfItsLockIsLostDuringTheCheck() throws InvalidJobException {
+        Pod pod = checkingAfterAStandby();
+
+        job.breakLock();
+        pod.pass(1);
+        pod.endCheck.run();
+        pod.pass(60);
+
+        assertThat(job.record().refusal().text()).endsWith("not ready");
+    }
+
+    @Test
+    void aLeaderRepeatsItsReasonIfItsLockIsLostBeforeThatIsStored() throws InvalidJobException {
+        Pod pod = checkingAfterAStandby();
+
+        job.refusal = new CallError("RESOURCE_EXHAUSTED", "DISK_FULL", "", false, null);
+        pod.endCheck.run();
+        pod.pass(1);
+        job.breakLock();
+        job.refusal = null;
+        pod.pass(60);
+
+        assertThat(job.record().refusal().text()).endsWith("not ready");
     }
 
     @Test
