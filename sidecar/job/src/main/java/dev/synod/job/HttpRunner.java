@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *   <li>It asks also while the application does not answer, so that the job exists and can become overdue.
  *   <li>It checks the application and the leadership before each run. If that fails, it gives the run back
  *   with the reason. It asks again when a check has passed, and when the record lacks a recent refusal, so
- *   that the job is not pruned.
+ *   that the job is not pruned. A leader also asks when the record has the refusal of another pod.
  *   <li>It signals a run by closing its connection. The application cannot say when its work has ended, so
  *   the lock is kept for one more TTL.
  *   <li>With {@code signal=none}, closing would only hide that the work continues. So it keeps the connection
@@ -132,7 +132,6 @@ public final class HttpRunner {
                     message));
         }
         lastEnding = reason;
-        isUnreported |= !isDropped; // only a drop stores a refusal
         if (phase == Phase.RUNNING && !job.settings().hasSignal()) {
             host.warn("the run of the job %s continues without its lock: %s".formatted(job.name(), message));
             idle(TTL_NANOS); // the next hold would close a session that may still keep other pods away
@@ -279,7 +278,9 @@ public final class HttpRunner {
         }
         lookedNanos = host.nowNanos();
         host.read(record -> {
-            if (record.needsRefusal(host.nowSeconds(), isStandby)) {
+            // Its refusal may have been lost with the lock, or with a deletion of the job.
+            boolean hidesLeader = job.needsLeader() && !isStandby && !record.refusal().isOf(host.identity());
+            if (hidesLeader || record.needsRefusal(host.nowSeconds(), isStandby)) {
                 hold();
                 advance();
             } else {
@@ -311,7 +312,7 @@ public final class HttpRunner {
             host.warn("this pod takes no run of the job %s for now: %s".formatted(job.name(), why));
         }
         obstacle = why;
-        isUnreported = isStandby || !hasHold;
+        isUnreported = isStandby;
         lookedNanos = host.nowNanos();
         drop(new Report(Outcome.NOT_STARTED, why, isStandby));
     }

@@ -96,6 +96,14 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         public boolean exists() {
             return !text.isEmpty();
         }
+
+        boolean isOf(String identity) {
+            return text.startsWith(beginning(identity));
+        }
+
+        private static String beginning(String identity) {
+            return RecordText.firstLine("%.63s refused a run".formatted(identity), REFUSAL_BYTES_MAX);
+        }
     }
 
     /**
@@ -212,12 +220,12 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         }
         Details before = run.details();
         boolean hasSucceeded = report.outcome() == Outcome.SUCCEEDED;
-        boolean isGivenBack = report.outcome() == Outcome.NOT_STARTED;
+        boolean isNotStarted = report.outcome() == Outcome.NOT_STARTED;
         if (before.isStopped() && (signal != null || !hasSucceeded)) {
-            return with(isGivenBack ? refusalAfter(client, report) : refusal)
+            return with(isNotStarted ? refusalAfter(client, report) : refusal)
                     .withNewest(run.ended(Outcome.STOPPED, durationMillis, before));
         }
-        if (isGivenBack) {
+        if (isNotStarted) {
             return givenBack(run, refusalAfter(client, report));
         }
         Outcome outcome = signal == null ? report.outcome() : Outcome.FAILED;
@@ -241,7 +249,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
             return refusal;
         }
         long now = client.nowMillis / 1_000;
-        String own = "%.63s refused a run at %s: %s".formatted(client.identity, settings.times().text(now),
+        String own = "%s at %s: %s".formatted(Refusal.beginning(client.identity), settings.times().text(now),
                 report.error());
         boolean isLessImportant = report.isGraceful() && refusal.exists();
         return new Refusal(isLessImportant ? refusal.text : RecordText.firstLine(own, REFUSAL_BYTES_MAX),

@@ -24,6 +24,9 @@ public interface RunnerHost {
         UNKNOWN
     }
 
+    /** Returns the identity of its session. */
+    String identity();
+
     /** Returns the time of a monotonic clock. */
     long nowNanos();
 

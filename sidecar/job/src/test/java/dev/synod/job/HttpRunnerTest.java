@@ -2,11 +2,11 @@ package dev.synod.job;
 
 import static dev.synod.job.Replicas.SECOND_NANOS;
 import static dev.synod.job.Run.Outcome.LOST;
+import static dev.synod.job.Run.Outcome.NOT_STARTED;
 import static dev.synod.job.Run.Outcome.STOPPED;
 import static dev.synod.job.Run.Outcome.SUCCEEDED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.claim.CallError;
 import dev.synod.job.JobRecord.State;
 import dev.synod.job.Replicas.Replica;
 import dev.synod.job.RunnerHost.Role;
@@ -80,6 +80,11 @@ final class HttpRunnerTest {
         void answer() {
             requests.removeFirst().accept(Report.of(SUCCEEDED));
             settle();
+        }
+
+        @Override
+        public String identity() {
+            return replica.identity;
         }
 
         @Override
@@ -216,30 +221,39 @@ final class HttpRunnerTest {
         assertThat(job.record().problem(job.now)).contains("not ready");
     }
 
-    /** A new leader that is not ready checks its server for a run. The record has the reason of a standby. */
+    /** Another pod refuses the next run, and this one does nothing meanwhile. */
+    private void refuseBeside(Pod pod, boolean isStandby) {
+        Replica other = job.add(pod.replica.settings).hold();
+        job.pass(60);
+        other.claim().drop(new Report(NOT_STARTED, "another reason", isStandby));
+        job.settle();
+        pod.grants = job.starts.size();
+        assertThat(job.record().refusal().text()).endsWith("another reason");
+    }
+
+    private void assertThatItAsksNoMore(Pod pod) {
+        int starts = job.starts.size();
+        pod.pass(10 * 60);
+        assertThat(job.starts).hasSize(starts);
+    }
+
+    /** Returns a leader that is not ready, and has a run whose check has not ended. */
     private Pod checkingAfterAStandby() throws InvalidJobException {
         Pod pod = new Pod("replica=leader schedule='@every 1m'");
-        pod.role = Role.STANDBY;
-        pod.pass(60);
-        assertThat(job.record().refusal().text()).endsWith("it does not lead its election");
-
-        pod.role = Role.LEADER;
+        refuseBeside(pod, true);
         pod.problem = "not ready";
         pod.hasSlowChecks = true;
-        pod.pass(1);
-        pod.endCheck.run(); // the one without a hold
         pod.pass(1);
         pod.hasSlowChecks = false;
         assertThat(job.record().isRunning()).isTrue();
         return pod;
     }
 
-    @ParameterizedTest
-    @CsvSource({"STOP", "FORCE_STOP"})
-    void theReasonOfALeaderIsStoredIfItsRunIsStoppedDuringTheCheck(Control stop) throws InvalidJobException {
+    @Test
+    void theReasonOfALeaderIsStoredAtOnceIfItsRunIsStoppedDuringTheCheck() throws InvalidJobException {
         Pod pod = checkingAfterAStandby();
 
-        job.control(stop);
+        job.control(Control.STOP);
         pod.endCheck.run();
         pod.pass(1);
 
@@ -252,25 +266,27 @@ final class HttpRunnerTest {
         Pod pod = checkingAfterAStandby();
 
         job.breakLock();
-        pod.pass(1);
         pod.endCheck.run();
-        pod.pass(60);
+        pod.pass(2 * 60);
 
         assertThat(job.record().refusal().text()).endsWith("not ready");
+        assertThatItAsksNoMore(pod);
     }
 
-    @Test
-    void aLeaderRepeatsItsReasonIfItsLockIsLostBeforeThatIsStored() throws InvalidJobException {
-        Pod pod = checkingAfterAStandby();
-
-        job.refusal = new CallError("RESOURCE_EXHAUSTED", "DISK_FULL", "", false, null);
-        pod.endCheck.run();
-        pod.pass(1);
-        job.breakLock();
-        job.refusal = null;
+    @ParameterizedTest
+    @CsvSource({"replica=leader, true, not ready", "'', false, another reason"})
+    void onlyALeaderReplacesTheReasonOfAPodThatCameFirstAfterADeletion(String settings, boolean isStandby,
+            String reason) throws InvalidJobException {
+        Pod pod = new Pod("schedule='@every 1m' " + settings);
+        pod.problem = "not ready";
         pod.pass(60);
 
-        assertThat(job.record().refusal().text()).endsWith("not ready");
+        job.delete();
+        refuseBeside(pod, isStandby);
+        pod.pass(2 * 60);
+
+        assertThat(job.record().refusal().text()).endsWith(reason);
+        assertThatItAsksNoMore(pod);
     }
 
     @Test

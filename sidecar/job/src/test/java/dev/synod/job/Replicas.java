@@ -160,8 +160,8 @@ final class Replicas {
         final List<CallError> doubts = new ArrayList<>();
         long skewSeconds;
         boolean isFrozen;
-        private final String identity;
-        private final JobSettings settings;
+        final String identity;
+        final JobSettings settings;
         private final SteadyClock clock = new SteadyClock();
         private final RequestWindow window = new RequestWindow(8);
         private @Nullable JobClaim claim;

@@ -137,6 +137,11 @@ final class JobRunner implements RunnerHost {
     }
 
     @Override
+    public String identity() {
+        return open.getIdentity();
+    }
+
+    @Override
     public long nowNanos() {
         return System.nanoTime();
     }

@@ -107,6 +107,11 @@ final class HttpAgent implements RunnerHost, SessionOwner {
     }
 
     @Override
+    public String identity() {
+        return stream().application.pod().toString();
+    }
+
+    @Override
     public long nowNanos() {
         return pod.nowNanos();
     }
