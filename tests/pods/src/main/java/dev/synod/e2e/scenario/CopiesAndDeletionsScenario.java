@@ -36,7 +36,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class CopiesAndDeletionsScenario extends InstalledScenario {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    /** The operator finds a deleted Secret of a team only when it reads it again, every five minutes. */
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final String TEAM = "billing";
     /** The cluster does not allow this namespace. */
     private static final String COPY = "shipping";
