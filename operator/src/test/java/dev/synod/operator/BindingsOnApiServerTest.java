@@ -56,7 +56,7 @@ final class BindingsOnApiServerTest {
     @BeforeAll
     static void start() throws IOException {
         client = new KubernetesClientBuilder().build();
-        OperatorOnApiServerTest.applyDefinition(client, true);
+        ClusterDefinition.apply(api);
         for (String name : List.of(PLATFORM, TEAM, UNWATCHED)) {
             client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build())
                     .create();

@@ -112,7 +112,7 @@ final class CertManagerTest {
         try (KubernetesClient client = new KubernetesClientBuilder().build()) {
             assumeThat(client.leases().inNamespace("kube-system").withName("kube-controller-manager").get())
                     .as("the controllers of this cluster, which this test plays").isNull();
-            OperatorOnApiServerTest.applyDefinition(client, true);
+            ClusterDefinition.apply(api);
             client.resource(DEFINITION).serverSideApply();
             await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(
                     () -> client.genericKubernetesResources(REQUESTS).inAnyNamespace().list() != null);

@@ -58,7 +58,7 @@ final class MonitoringTest {
     void everyQueryOfTheDashboardHasDataAndNoAlertIsRaisedWithoutACause() throws Exception {
         assumeTrue(Prometheus.isInstalled(), "prometheus is missing");
         try (KubernetesClient client = new KubernetesClientBuilder().build()) {
-            OperatorOnApiServerTest.applyDefinition(client, true);
+            ClusterDefinition.apply(api);
             client.resource(
                     new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
                     .create();

@@ -69,7 +69,7 @@ final class OperatorLivesTest {
     void start(@TempDir Path folder) throws IOException {
         assumeThat(client.leases().inNamespace("kube-system").withName("kube-controller-manager").get())
                 .as("the controllers of this cluster, which this test plays").isNull();
-        OperatorOnApiServerTest.applyDefinition(client, true);
+        ClusterDefinition.apply(api);
         client.resource(new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
                 .create();
         pods = new PodsInJvm(client, namespace, folder);

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.crd.Annotations;
 import dev.synod.crd.ApiServer;
 import dev.synod.crd.CoordinationCluster;
@@ -34,7 +31,6 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +62,7 @@ final class OperatorOnApiServerTest {
     @BeforeAll
     static void start() throws IOException {
         client = new KubernetesClientBuilder().build();
-        applyDefinition(client, true);
+        ClusterDefinition.apply(api);
         client.resource(new NamespaceBuilder().withNewMetadata().withName(NAMESPACE).endMetadata().build())
                 .create();
         createWrong("beforehand", "containers: [{name: app, image: app, ports: '80'}]");
@@ -78,22 +74,6 @@ final class OperatorOnApiServerTest {
                 OperatorConfig.LISTEN, "127.0.0.1:0"), "test"), () -> {
                     throw new AssertionError("the Lease was lost");
                 });
-    }
-
-    /**
-     * @param rules whether the definition has its rules, or is an older one without them
-     */
-    static void applyDefinition(KubernetesClient client, boolean rules) throws IOException {
-        try (InputStream crd = CoordinationCluster.class
-                .getResourceAsStream("/META-INF/fabric8/coordinationclusters.synod.dev-v1.yml")) {
-            JsonNode definition = new ObjectMapper().valueToTree(client.getKubernetesSerialization()
-                    .unmarshal(Objects.requireNonNull(crd), Map.class));
-            if (!rules) {
-                definition.findParents("x-kubernetes-validations")
-                        .forEach(node -> ((ObjectNode) node).remove("x-kubernetes-validations"));
-            }
-            client.resource(definition.toString()).forceConflicts().serverSideApply();
-        }
     }
 
     @AfterAll
@@ -277,7 +257,7 @@ final class OperatorOnApiServerTest {
 
     @Test
     void aClusterThatViolatesANewerRuleIsReportedAndNotChanged() throws IOException {
-        applyDefinition(client, false);
+        ClusterDefinition.applyWithoutRules(api);
         try {
             // The new definition applies a moment after it was accepted.
             await().atMost(SOON).ignoreExceptions().until(() -> {
@@ -285,7 +265,7 @@ final class OperatorOnApiServerTest {
                 return true;
             });
         } finally {
-            applyDefinition(client, true);
+            ClusterDefinition.apply(api);
         }
         await().atMost(SOON).untilAsserted(() -> assertThatExceptionOfType(KubernetesClientException.class)
                 .isThrownBy(() -> create("new", 4)));

@@ -38,7 +38,7 @@ final class ZonesTest {
     @BeforeAll
     static void createNodes() throws IOException {
         client = new KubernetesClientBuilder().build();
-        OperatorOnApiServerTest.applyDefinition(client, true);
+        ClusterDefinition.apply(api);
         StringBuilder objects = new StringBuilder("""
                 apiVersion: storage.k8s.io/v1
                 kind: StorageClass
@@ -77,7 +77,6 @@ final class ZonesTest {
             }
         }
         api.kubectlSucceeds(objects.toString(), "create", "-f", "-");
-        api.awaitDefinition("crd/coordinationclusters.synod.dev");
     }
 
     @AfterAll
