@@ -40,6 +40,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,16 @@ final class OperatorOnApiServerTest {
                 OperatorConfig.LISTEN, "127.0.0.1:0"), "test"), () -> {
                     throw new AssertionError("the Lease was lost");
                 });
+    }
+
+    /**
+     * A cluster whose members never run gets a pass every one to five seconds. On a busy machine, later tests
+     * would lack that processor time. The test of "beforehand" may not have run yet, and deletes it itself.
+     */
+    @AfterEach
+    void deleteTheClustersOfTheTest() {
+        api.kubectlSucceeds("", "-n", NAMESPACE, "delete", "coordinationclusters.synod.dev", "--wait=false",
+                "--field-selector", "metadata.name!=beforehand");
     }
 
     @AfterAll
@@ -313,6 +324,7 @@ final class OperatorOnApiServerTest {
                     .as("the cluster is created after the correction").isNotNull();
             assertThat(condition("beforehand", "Degraded").status()).isEqualTo(Truth.False);
         });
+        delete("beforehand");
     }
 
     private static void assertNothingIsMadeFor(String cluster) {
