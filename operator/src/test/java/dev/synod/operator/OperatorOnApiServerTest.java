@@ -39,6 +39,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -119,10 +121,7 @@ final class OperatorOnApiServerTest {
     @Test
     void theReasonForAMissingPodIsReadFromAnEventAboutItsStatefulSet() {
         create("refused", 3);
-        await().atMost(SOON).until(
-                () -> client.apps().statefulSets().inNamespace(NAMESPACE).withName("refused").get() != null);
-        String set = client.apps().statefulSets().inNamespace(NAMESPACE).withName("refused").get()
-                .getMetadata().getUid();
+        String set = awaitSet("refused").getMetadata().getUid();
         client.resource(new EventBuilder()
                 .withNewMetadata().withName("refused.1").withNamespace(NAMESPACE).endMetadata()
                 .withNewInvolvedObject().withApiVersion("apps/v1").withKind("StatefulSet").withName("refused")
@@ -149,10 +148,7 @@ final class OperatorOnApiServerTest {
     @Test
     void changesByOthersAreReverted() {
         create("drift", 3);
-        await().atMost(SOON)
-                .until(() -> client.services().inNamespace(NAMESPACE).withName("drift-peers").get() != null
-                        && client.apps().statefulSets().inNamespace(NAMESPACE).withName("drift").get()
-                                != null);
+        awaitSet("drift"); // the operator creates it after the Service and the NetworkPolicy
         client.services().inNamespace(NAMESPACE).withName("drift-peers").edit(service -> {
             service.getSpec().setPublishNotReadyAddresses(false);
             return service;
@@ -172,12 +168,11 @@ final class OperatorOnApiServerTest {
         String spread = "scheduling: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone,"
                 + " whenUnsatisfiable: ScheduleAnyway}]}\n";
         apply("labelled", spread + "pods: {labels: {team: a, old: b}, annotations: {note: c}}");
-        Resource<StatefulSet> set = client.apps().statefulSets().inNamespace(NAMESPACE).withName("labelled");
-        await().atMost(SOON).until(() -> set.get() != null);
+        StatefulSet set = awaitSet("labelled");
         client.resource(new ServiceAccountBuilder().withNewMetadata().withName("labelled")
                 .withNamespace(NAMESPACE).endMetadata().build()).create();
         Pod created = client.resource(new PodBuilder()
-                .withNewMetadataLike(set.get().getSpec().getTemplate().getMetadata()).withName("labelled-0")
+                .withNewMetadataLike(set.getSpec().getTemplate().getMetadata()).withName("labelled-0")
                 .withNamespace(NAMESPACE).addToLabels("foreign", "d").endMetadata()
                 .withNewSpec().withServiceAccountName("labelled").withSchedulerName("none").addNewContainer()
                 .withName("synod").withImage("none").withImagePullPolicy("Never").endContainer().endSpec()
@@ -233,8 +228,7 @@ final class OperatorOnApiServerTest {
     @Test
     void aSingleVoterHasNoBudget() {
         create("single", 1);
-        await().atMost(SOON).until(
-                () -> client.apps().statefulSets().inNamespace(NAMESPACE).withName("single").get() != null);
+        awaitSet("single");
         assertThat(client.policy().v1().podDisruptionBudget().inNamespace(NAMESPACE).withName("single").get())
                 .isNull();
     }
@@ -262,8 +256,7 @@ final class OperatorOnApiServerTest {
                     cluster.getMetadata().setAnnotations(Map.of());
                     return cluster;
                 });
-        await().atMost(SOON).until(
-                () -> client.apps().statefulSets().inNamespace(NAMESPACE).withName("paused").get() != null);
+        awaitSet("paused");
     }
 
     @Test
@@ -299,8 +292,7 @@ final class OperatorOnApiServerTest {
         createWrong("typed",
                 "containers: [{name: app, image: app, stdin: [1]}]\nhostAliases: [{hostnames: 5}]");
         create("beside", 3);
-        await().atMost(SOON).untilAsserted(() -> assertThat(
-                client.apps().statefulSets().inNamespace(NAMESPACE).withName("beside").get()).isNotNull());
+        awaitSet("beside");
         await().atMost(SOON).untilAsserted(() -> {
             assertThat(condition("typed", "Degraded").reason()).isEqualTo("InvalidSpec");
             assertThat(condition("typed", "Degraded").message())
@@ -429,6 +421,20 @@ final class OperatorOnApiServerTest {
         }
     }
 
+    /** Waits for the StatefulSet of the voters. A failure shows the status of the cluster. */
+    private static StatefulSet awaitSet(String cluster) {
+        Resource<StatefulSet> set = client.apps().statefulSets().inNamespace(NAMESPACE).withName(cluster);
+        try {
+            return await().atMost(SOON).until(set::get, Objects::nonNull);
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(cluster + " has no StatefulSet; its status is " + status(cluster), e);
+        }
+    }
+
+    private static @Nullable Object status(String cluster) {
+        return raw(cluster).get().get("status");
+    }
+
     private static void delete(String name) {
         client.resources(CoordinationCluster.class).inNamespace(NAMESPACE).withName(name).delete();
     }
@@ -476,7 +482,7 @@ final class OperatorOnApiServerTest {
 
     private static Map<String, Condition> conditions(String name) {
         Map<String, Condition> conditions = new TreeMap<>();
-        Object status = raw(name).get().get("status");
+        Object status = status(name);
         assertThat(status).isNotNull();
         client.getKubernetesSerialization().convertValue(status, CoordinationClusterStatus.class).conditions()
                 .forEach(condition -> conditions.put(condition.type(), condition));
