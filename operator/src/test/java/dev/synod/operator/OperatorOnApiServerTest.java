@@ -272,7 +272,8 @@ final class OperatorOnApiServerTest {
             ClusterDefinition.apply(api);
         }
         await().atMost(SOON).untilAsserted(() -> assertThatExceptionOfType(KubernetesClientException.class)
-                .isThrownBy(() -> create("new", 4)));
+                .isThrownBy(() -> client.resource(cluster("new", 4, Map.of())).dryRun().create())
+                .satisfies(refusal -> assertThat(refusal.getCode()).isEqualTo(422)));
         // The status can still be updated later, because the API server ignores errors that existed before.
         client.resources(CoordinationCluster.class).inNamespace(NAMESPACE).withName("old").edit(cluster -> {
             cluster.getMetadata().setAnnotations(Map.of(Annotations.RESTART, "now"));
@@ -444,11 +445,15 @@ final class OperatorOnApiServerTest {
     }
 
     private static void create(String name, int voters, Map<String, String> annotations) {
+        client.resource(cluster(name, voters, annotations)).create();
+    }
+
+    private static CoordinationCluster cluster(String name, int voters, Map<String, String> annotations) {
         CoordinationCluster cluster = new CoordinationCluster();
         cluster.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(NAMESPACE)
                 .withAnnotations(annotations).build());
         cluster.setSpec(Clusters.spec("voters: {replicas: " + voters + "}"));
-        client.resource(cluster).create();
+        return cluster;
     }
 
     /** The objects as they are stored, because some of them do not fit the Java types. */
