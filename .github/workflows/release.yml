@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v0.8.0. docs/internals/release.md describes the settings of the repository.
+# Publishes a release for a tag such as v0.9.0. docs/internals/release.md describes the settings of the repository.
 name: release
 
 on:

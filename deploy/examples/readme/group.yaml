@@ -15,7 +15,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: synod/sidecar:0.8.0-SNAPSHOT
+          image: synod/sidecar:0.9.0-SNAPSHOT
           command: [synodctl, group, run, orders, --shards, "4", --]
           args: [synodctl, kv, watch, orders/, --prefix]
           resources: {requests: {cpu: 100m}}
