@@ -2,35 +2,28 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
 import socket
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
-from contextvars import Context, ContextVar
 from functools import partial
-from typing import TypeVar
-from urllib.parse import quote
 
 from ._arguments import checked_name, checked_wait, election_request, group_request, job_request, lock_request, require
+from ._calls import Calls, call_began
 from ._candidate import Campaign, Candidate
 from ._claim import Claim
 from ._decorator import Function, decorate
-from ._errors import ProcessBound, SynodError, closed
+from ._errors import SynodError
 from ._group import Group
 from ._hold import Hold
 from ._job import Job, Run
 from ._session import Session
 from ._sidecar import Message, Sidecar, encode
-from ._waiting import now
 from ._watch import Leader, OnCurrent, Value, follow, leaders, states, states_async, to_leader, to_value, views
 
 _PAGE_KEYS = 1000
-Result = TypeVar("Result")
-# When an async call began. The wait for a thread counts towards its timeout.
-_began: ContextVar[float] = ContextVar("synod_began")
 
 
-class Client(ProcessBound):
+class Client(Calls):
     """A client of one sidecar. Threads, greenlets, event loops and forked children can all use the same one.
 
     It connects at its first use. `endpoint`, `namespace`, `token_file` and `identity` default to the variables
@@ -56,14 +49,9 @@ class Client(ProcessBound):
             os.fspath(token_file) if token_file else os.environ.get("SYNOD_TOKEN_FILE"),
             timeout,
         )
-        self._namespace = space = namespace or os.environ.get("SYNOD_NAMESPACE", "")
+        space = namespace or os.environ.get("SYNOD_NAMESPACE", "")
         name = identity or os.environ.get("POD_NAME") or socket.gethostname()
-        self._new_session: Callable[[], Session] = lambda: Session(new_sidecar(), ttl, name, space)
-        self._latest = self._new_session()
-
-    def __del__(self) -> None:
-        if session := getattr(self, "_latest", None):
-            session.orphaned = True
+        super().__init__(space, lambda: Session(new_sidecar(), ttl, name, space))
 
     def lock(self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None) -> Hold:
         """Returns a hold for `with`. It waits `wait` seconds: 0 tries once, None has no limit. It is not reentrant.
@@ -182,7 +170,7 @@ class Client(ProcessBound):
 
     def keys(self, prefix: str = "") -> list[str]:
         """Returns all keys under a prefix, sorted, as they were at one moment."""
-        began, token = _began.get(now()), ""
+        began, token = call_began(), ""
         keys: list[str] = []
         while True:
             request = {"range": {"prefix": prefix}, "keysOnly": True, "pageSize": _PAGE_KEYS, "pageToken": token}
@@ -306,30 +294,6 @@ class Client(ProcessBound):
 
     def __exit__(self, *_: object) -> None:
         self.close()
-
-    def _session(self) -> Session:
-        """Returns the session of this process. If the threads of a forked child race, all get the same one."""
-        while (session := self._latest).inherited():
-            successor = self._new_session()
-            successor.closed = successor.stopping = session.closed
-            session.successors.append(successor)
-            self._latest = session.successors[0]
-        return session
-
-    def _call(self, method: str, request: Message, writes: bool = False, began: float = 0) -> Message:
-        session = self._session()
-        if session.closed:
-            raise closed()
-        deadline = (began or _began.get(now())) + session.sidecar.timeout
-        return session.sidecar.call(method, {"namespace": self._namespace, **request}, deadline, writes)
-
-    async def _in_thread(self, call: Callable[[], Result]) -> Result:
-        context = Context()
-        context.run(_began.set, now())
-        return await asyncio.wrap_future(self._session().executor().submit(lambda: context.run(call)))
-
-    def _path(self, route: str, name: str) -> str:
-        return f"/v1/{route}/{quote(name, safe='')}?namespace={quote(self._namespace, safe='')}"
 
 
 def _conditions(revision: int | None, hold: Hold | None) -> Message:

@@ -7,9 +7,10 @@ import zlib
 from base64 import b64decode
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from ._arguments import SHARDS_MAX, require
+from ._calls import Calls
 from ._decorator import Function
 from ._errors import ProcessBound
 from ._membership import Membership, Shard
@@ -17,9 +18,6 @@ from ._sidecar import Message
 from ._waiting import now
 from ._watch import OnCurrent, Progress, Steps, follow, states, states_async
 from ._work import Work
-
-if TYPE_CHECKING:
-    from ._client import Client
 
 
 class Replica(NamedTuple):
@@ -53,7 +51,7 @@ class GroupView(NamedTuple):
 class Group(ProcessBound):
     """A group, which this process can join or only read. Get it from `Client.group()`."""
 
-    def __init__(self, client: Client, request: Message) -> None:
+    def __init__(self, client: Calls, request: Message) -> None:
         self._client, self._request = client, request
         self._membership: Membership | None = None
 
