@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import pickle
 import signal
 import subprocess
 import sys
@@ -12,7 +13,7 @@ from contextlib import ExitStack, suppress
 import pytest
 from support import PATIENCE, Proxy, Script, run, settle, until
 
-from synod_client import AccessDenied, Client, InvalidArgument, SynodError
+from synod_client import AccessDenied, Client, InvalidArgument, LockLost, SynodError
 
 AGENT = {"SYNOD_HTTP_ENDPOINT": os.getenv("AGENT_HTTP_ENDPOINT"), "SYNOD_TOKEN_FILE": os.getenv("SYNOD_TOKEN_FILE", "")}
 
@@ -152,6 +153,16 @@ def test_max_shards_gives_each_replica_one_number(connect):
     consumers = [Consumer(connect(name), 8, max_shards=1) for name in "abc"]
     until(lambda: shares(*consumers) == [1, 1, 1])
     assert len({number for each in consumers for number in each.running}) == 3
+
+
+def test_the_fence_of_a_shard_works_in_another_client_until_the_shard_is_released(connect):
+    consumer, other = Consumer(connect("a"), 1), connect("b")
+    until(lambda: consumer.running)
+    fence = pickle.loads(pickle.dumps(consumer.running[0].fence))
+    other.put("k", "1", while_held=fence)
+    consumer.group.leave()
+    with pytest.raises(LockLost):
+        other.put("k", "2", while_held=fence)
 
 
 @everywhere

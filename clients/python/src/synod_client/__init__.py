@@ -5,7 +5,7 @@ from ._candidate import Candidate
 from ._client import Client
 from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, SynodError, Unavailable
 from ._group import Group, GroupView, Replica
-from ._hold import Hold, current_hold
+from ._hold import Fence, Hold, current_hold
 from ._job import Run
 from ._membership import Shard
 from ._watch import Leader, Value
@@ -14,6 +14,7 @@ __all__ = [
     "AccessDenied",
     "Candidate",
     "Client",
+    "Fence",
     "Group",
     "GroupView",
     "Hold",

@@ -6,7 +6,7 @@ import inspect
 import threading
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from ._errors import LockLost, SynodError, forked
 from ._guarantee import Guarantee
@@ -70,10 +70,9 @@ class Claim:
         return self.kind in ("job", "group", "shardOf")
 
     @property
-    def target(self) -> tuple[str, str]:
+    def target(self) -> tuple[Literal["lock", "election"], str]:
         """The kind and the name of what it holds in the cluster, as in a fence."""
-        kind = "CLAIM_KIND_ELECTION" if self.kind == "election" else "CLAIM_KIND_LOCK"
-        return kind, self.grant.get("lock") or self.name
+        return "election" if self.kind == "election" else "lock", self.grant.get("lock") or self.name
 
     @property
     def title(self) -> str:

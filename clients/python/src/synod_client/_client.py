@@ -14,7 +14,7 @@ from ._claim import Claim
 from ._decorator import Function, decorate
 from ._errors import SynodError
 from ._group import Group
-from ._hold import Hold
+from ._hold import Fence, Hold
 from ._job import Job, Run
 from ._session import Session
 from ._sidecar import Message, Sidecar, encode
@@ -186,7 +186,7 @@ class Client(Calls):
                 return keys
 
     def put(
-        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | None = None
+        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
     ) -> int:
         """Stores a value and returns its revision.
 
@@ -196,7 +196,7 @@ class Client(Calls):
         request = {"key": key, "value": encode(value), **_conditions(if_revision, while_held)}
         return int(self._call("ValueService/PutValue", request, writes=True)["revision"])
 
-    def delete(self, key: str, *, if_revision: int | None = None, while_held: Hold | None = None) -> bool:
+    def delete(self, key: str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None) -> bool:
         """Deletes a key, under the same conditions as `put()`. Returns whether it existed."""
         request = {"key": key, **_conditions(if_revision, while_held)}
         return bool(self._call("ValueService/DeleteValue", request, writes=True)["deleted"])
@@ -276,12 +276,14 @@ class Client(Calls):
         return await self._in_thread(partial(self.keys, prefix))
 
     async def put_async(
-        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | None = None
+        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
     ) -> int:
         """Like `put()`. If the task is cancelled, the write may still take effect."""
         return await self._in_thread(partial(self.put, key, value, if_revision=if_revision, while_held=while_held))
 
-    async def delete_async(self, key: str, *, if_revision: int | None = None, while_held: Hold | None = None) -> bool:
+    async def delete_async(
+        self, key: str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
+    ) -> bool:
         """Like `delete()`. If the task is cancelled, the write may still take effect."""
         return await self._in_thread(partial(self.delete, key, if_revision=if_revision, while_held=while_held))
 
@@ -296,10 +298,12 @@ class Client(Calls):
         self.close()
 
 
-def _conditions(revision: int | None, hold: Hold | None) -> Message:
+def _conditions(revision: int | None, hold: Hold | Fence | None) -> Message:
     conditions: Message = {} if revision is None else {"ifModRevision": revision}
-    if hold:
+    if isinstance(hold, Hold):
         hold.ensure_held()
-        kind, name = hold._claim.target
-        conditions["fences"] = [{"kind": kind, "name": name, "fencingToken": hold.token}]
+        hold = hold.fence
+    if hold:
+        kind = "CLAIM_KIND_ELECTION" if hold.kind == "election" else "CLAIM_KIND_LOCK"
+        conditions["fences"] = [{"kind": kind, "name": hold.name, "fencingToken": hold.token}]
     return conditions

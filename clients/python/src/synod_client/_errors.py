@@ -84,5 +84,5 @@ class ProcessBound:
     def __reduce__(self) -> NoReturn:
         raise TypeError(
             f"A {type(self).__name__} belongs to one process, so it cannot be pickled or copied. "
-            "Create a Client in the other process, or pass hold.token to it."
+            "Create a Client in the other process, or pass hold.fence or hold.token to it."
         )

@@ -10,7 +10,7 @@ import threading
 import weakref
 from collections.abc import Callable, Coroutine
 from functools import partial
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
 
 from ._claim import Block, Claim, entered
 from ._errors import LockLost, ProcessBound, SynodError, log
@@ -25,6 +25,14 @@ class Source(Protocol):
     def update(self, claim: Claim) -> None: ...
     def until_decided(self, claim: Claim) -> float: ...
     def until_freed(self, claim: Claim, since: float) -> float: ...
+
+
+class Fence(NamedTuple):
+    """A fencing token with the name of its lock or election. Unlike a hold, it can be sent to another process."""
+
+    name: str
+    token: int
+    kind: Literal["lock", "election"] = "lock"
 
 
 class _WatchedExit:
@@ -94,6 +102,12 @@ class Hold(ProcessBound):
         if not self._claim.granted:
             raise RuntimeError(f"{self._claim.name!r} was not acquired. Use `with`, `async with` or acquire().")
         return self._claim.token
+
+    @property
+    def fence(self) -> Fence:
+        """The token with the name of its lock or election, for `while_held` in another process."""
+        kind, name = self._claim.target
+        return Fence(name, self.token, kind)
 
     @property
     def held(self) -> bool:
