@@ -95,8 +95,14 @@ final class ReleasedRecordsTest {
                 .isEqualTo(new Trigger(53, FIRST + DAY, "ann"));
     }
 
+    @Test
+    void aJobKeepsTheTimeOfItsRefusal() throws IOException {
+        assertThat(parse(texts("4c9633d1").getFirst()).refusal())
+                .isEqualTo(new JobRecord.Refusal("worker-1 is not ready", LAST + 10));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"9220f511", "53940700", "7e443b3d", "e93c0fa3"})
+    @ValueSource(strings = {"9220f511", "53940700", "7e443b3d", "e93c0fa3", "4c9633d1"})
     void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields(String commit) throws IOException {
         assertThat(texts(commit)).hasSize(3).allSatisfy(text -> {
             List<String> written = parse(text).text().lines().toList();

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** Programs, scripts and files that were written for a release work with this build. */
 final class ReleasedOfferTest {
-    static final List<String> RELEASES =
-            List.of("a1d1031", "54ddacb3", "ac45f682", "9220f511", "53940700", "7e443b3d", "e93c0fa3");
+    static final List<String> RELEASES = List.of("a1d1031", "54ddacb3", "ac45f682", "9220f511", "53940700",
+            "7e443b3d", "e93c0fa3", "4c9633d1");
     private static final String MISSED =
             "this breaks users of %s; keep the old form, or see"
                     + " docs/internals/storage.md#what-earlier-releases-wrote";

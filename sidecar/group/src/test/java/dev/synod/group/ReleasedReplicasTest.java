@@ -1,0 +1,61 @@
+package dev.synod.group;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.synod.bytes.Bytes;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.BitSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** During an upgrade, the replicas of one group have agents of two releases, which read the same records. */
+final class ReleasedReplicasTest {
+    private static final String FIRST_WITH_GROUPS = "4c9633d1";
+
+    /** Each line is a record in hexadecimal digits. */
+    private static List<String> lines(String commit) throws IOException {
+        try (InputStream in = Objects.requireNonNull(
+                ReleasedReplicasTest.class.getResourceAsStream("/released/" + commit + "/replicas.txt"))) {
+            return new String(in.readAllBytes(), UTF_8).lines().toList();
+        }
+    }
+
+    private static ReplicaRecord decode(String line) {
+        return Objects.requireNonNull(ReplicaRecord.decode(Bytes.of(HexFormat.of().parseHex(line))), line);
+    }
+
+    private static List<Integer> shards(BitSet set) {
+        return set.stream().boxed().toList();
+    }
+
+    @Test
+    void aReplicaKeepsItsSettings() throws IOException {
+        assertThat(lines(FIRST_WITH_GROUPS)).map(line -> decode(line).settings())
+                .extracting(GroupSettings::shardCount, GroupSettings::maxShards,
+                        it -> new String(it.value().array(), UTF_8), it -> shards(it.previous()))
+                .containsExactly(tuple(12, 0, "", List.of(0, 11)), tuple(0, 0, "10.0.0.7:8080", List.of()),
+                        tuple(1_024, 3, "10.0.0.8:8080", List.of()), tuple(12, 0, "", List.of()));
+    }
+
+    @Test
+    void aReplicaKeepsItsStateAndItsFailedAndStuckShards() throws IOException {
+        assertThat(lines(FIRST_WITH_GROUPS)).map(ReleasedReplicasTest::decode)
+                .extracting(ReplicaRecord::state, it -> shards(it.failed()), ReplicaRecord::error,
+                        it -> shards(it.stuck()))
+                .containsExactly(tuple(ReplicaState.STARTING, List.of(), "", List.of()),
+                        tuple(ReplicaState.NEW, List.of(), "", List.of()),
+                        tuple(ReplicaState.SETTLED, List.of(5, 1_023), "shard 5: exit status 1", List.of(64)),
+                        tuple(ReplicaState.LEAVING, List.of(), "", List.of(7)));
+    }
+
+    @Test
+    void aRecordIsWrittenWithTheSameBytesAndAtMostFurtherFields() throws IOException {
+        assertThat(lines(FIRST_WITH_GROUPS)).hasSize(4).allSatisfy(
+                line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).startsWith(line));
+    }
+}
