@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
+import dev.synod.coordination.v1.CompactHistoryRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.KeyRange;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code GET /v1/watch/{prefix}} and {@code GET /v1/observe/{election}}. */
+/** The streams {@code /v1/watch}, {@code /v1/changes} and {@code /v1/observe} of the HTTP API. */
 @Tag("whole")
 @Timeout(180)
 final class HttpWatchTest {
@@ -91,6 +92,27 @@ final class HttpWatchTest {
             assertThat(get(sidecar, "/v1/watch/a:b").getResponseCode()).isEqualTo(400);
             assertThat(get(sidecar, "/v1/hold").getResponseCode()).isEqualTo(400);
             watch.disconnect();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sendsTheChangesFromARevisionUnlessTheirHistoryIsGone(Form form) throws Exception {
+        try (var sidecar = new WholeMember(form, folder, Map.of())) {
+            long first = put(sidecar, "a/1", 1);
+            long second = put(sidecar, "a/2", 1);
+            String path = "/v1/changes/a/?namespace=n&start_revision=";
+            HttpURLConnection watch = get(sidecar, path + second);
+            BufferedReader in = lines(watch);
+            assertThat(next(in).keySet()).contains("created");
+            assertThat(events(next(in))).singleElement().asString().contains("a/2");
+            watch.disconnect();
+
+            ValueServiceGrpc.newBlockingStub(sidecar.channel).compactHistory(
+                    CompactHistoryRequest.newBuilder().setKeepFromRevision(put(sidecar, "a/1", 2)).build());
+            assertThat(lines(get(sidecar, path + first)).lines()).last().asString()
+                    .contains("REVISION_COMPACTED");
+            assertThat(get(sidecar, path).getResponseCode()).isEqualTo(400);
         }
     }
 

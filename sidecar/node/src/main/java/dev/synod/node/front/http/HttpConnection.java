@@ -197,7 +197,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         Route route = Route.of(asked);
         if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
-            if (route == Route.WATCH || route == Route.OBSERVE || route == Route.OBSERVE_GROUP) {
+            if (route == Route.WATCH || route == Route.CHANGES || route == Route.OBSERVE
+                    || route == Route.OBSERVE_GROUP) {
                 boolean resumes = request.headers().contains(Resumption.HEADER, "true", true);
                 return handOver(context,
                         new WatchConnection(streams, context.channel(), asked, resumes, share));

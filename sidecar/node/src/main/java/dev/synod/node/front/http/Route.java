@@ -20,6 +20,8 @@ enum Route {
     HOLD,
     /** {@code /v1/watch/{prefix}}, a stream. */
     WATCH,
+    /** {@code /v1/changes/{prefix}}, a stream. */
+    CHANGES,
     /** {@code /v1/observe/{election}}, a stream. */
     OBSERVE,
     /** {@code /v1/observe-group/{name}}, a stream. */

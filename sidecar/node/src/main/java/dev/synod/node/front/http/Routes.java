@@ -79,6 +79,7 @@ final class Routes {
                     /v1/hold is a stream: send the headers "Connection: Upgrade" and "Upgrade: synod-hold", \
                     and wait for the response""");
             case WATCH -> noStream(request, "/v1/watch is a stream: send no further request behind it");
+            case CHANGES -> noStream(request, "/v1/changes is a stream: send no further request behind it");
             case OBSERVE -> noStream(request, "/v1/observe is a stream: send no further request behind it");
             case OBSERVE_GROUP ->
                     noStream(request, "/v1/observe-group is a stream: send no further request behind it");
@@ -93,8 +94,8 @@ final class Routes {
     static HttpReply nowhere() {
         return HttpErrors.of(404, Status.Code.NOT_FOUND, "NO_SUCH_PATH", """
                 not found; use /v1/elections/{name}, /v1/elections/{name}/is-leader, /v1/locks/{name}, \
-                /v1/locks/{name}/check-token, /v1/values/{key}, /v1/watch/{prefix}, /v1/observe/{election}, \
-                /v1/hold, /v1/status or /v1/{Service}/{Method}""");
+                /v1/locks/{name}/check-token, /v1/values/{key}, /v1/watch/{prefix}, /v1/changes/{prefix}, \
+                /v1/observe/{election}, /v1/hold, /v1/status or /v1/{Service}/{Method}""");
     }
 
     private static CompletableFuture<HttpReply> notAllowed(HttpCall request, String allowed) {

@@ -19,6 +19,7 @@ import dev.synod.node.rpc.LocalStream;
 import dev.synod.node.rpc.Resumption;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -39,9 +40,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of changes as lines of JSON. {@code GET /v1/watch/{prefix}} has the pages of {@code ListValues},
- * and then the messages of {@code WatchValues} from that revision. {@code GET /v1/observe/{election}} has the
- * messages of {@code ObserveElection}, and {@code GET /v1/observe-group/{name}} those of {@code WatchGroup}.
- * A line can have many MiB, so it is created in pieces, each when the client has read the previous one.
+ * and then the messages of {@code WatchValues} from that revision. {@code GET /v1/changes/{prefix}} has only
+ * the latter, from a given revision. {@code GET /v1/observe/{election}} has the messages of
+ * {@code ObserveElection}, and {@code GET /v1/observe-group/{name}} those of {@code WatchGroup}. A line can
+ * have many MiB, so it is created in pieces, each when the client has read the previous one.
  */
 final class WatchConnection extends StreamConnection {
     /** A piece has further items while it is smaller than this. */
@@ -52,6 +54,7 @@ final class WatchConnection extends StreamConnection {
     private final String namespace;
     /** The prefix, the election or the group. */
     private final String name;
+    private final String startRevision;
     private final @Nullable Route route;
     private final BodyMemory memory;
     private @Nullable LocalStream<?, ?> call;
@@ -80,6 +83,8 @@ final class WatchConnection extends StreamConnection {
                 request.authorization());
         this.namespace = request.parameter("namespace");
         this.name = request.name(2, request.path().size());
+        this.startRevision =
+                request.query().containsKey("start_revision") ? request.parameter("start_revision") : "0";
         this.route = Route.of(request);
         this.memory = memory;
     }
@@ -90,9 +95,24 @@ final class WatchConnection extends StreamConnection {
             observe();
         } else if (route == Route.OBSERVE_GROUP) {
             observeGroup();
+        } else if (route == Route.CHANGES) {
+            changes();
         } else {
             list("");
         }
+    }
+
+    private void changes() {
+        long from;
+        try {
+            from = Long.parseLong(startRevision);
+        } catch (NumberFormatException e) {
+            refuse(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
+                    "start_revision is \"%s\"; use a revision, or 0 for all changes from now on"
+                            .formatted(startRevision)));
+            return;
+        }
+        watch(from);
     }
 
     private void observe() {
@@ -164,7 +184,7 @@ final class WatchConnection extends StreamConnection {
         var request = WatchValuesRequest.newBuilder().setNamespace(namespace).setRange(range())
                 .setStartRevision(from).build();
         call(ValueServiceGrpc.getWatchValuesMethod(), request, message -> {
-            if (!message.hasCreated()) {
+            if (!message.hasCreated() || route == Route.CHANGES) {
                 send(line(message));
             }
             return () -> finish(new DefaultLastHttpContent());

@@ -34,6 +34,7 @@ class HttpAccessTest {
             Route.LOCKS, List.of("GET /v1/locks/x 403", "POST /v1/locks/x/check-token?token=1 403"),
             Route.VALUES, List.of("GET /v1/values/x 403", "PUT /v1/values/x 403", "DELETE /v1/values/x 403"),
             Route.WATCH, List.of("GET /v1/watch/x 403"),
+            Route.CHANGES, List.of("GET /v1/changes/x 403"),
             Route.OBSERVE, List.of("GET /v1/observe/x 403"),
             Route.OBSERVE_GROUP, List.of("GET /v1/observe-group/x 403"),
             Route.HOLD, List.of(), // needs an upgrade; HoldTest checks its tokens and rights
