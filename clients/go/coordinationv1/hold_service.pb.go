@@ -137,7 +137,7 @@ type HoldRequest_Ping_ struct {
 }
 
 type HoldRequest_Hold_ struct {
-	// Sent for each lock, leadership, run, group or shard.
+	// Sent for each lock, set of locks, leadership, run, group, shard or key.
 	Hold *HoldRequest_Hold `protobuf:"bytes,3,opt,name=hold,proto3,oneof"`
 }
 
@@ -295,7 +295,7 @@ type HoldResponse_Ended_ struct {
 }
 
 type HoldResponse_Stop_ struct {
-	// Sent at most once, after granted, for a shard or a hold with job_control.
+	// Sent at most once, after granted, for a shard, a set of locks or a hold with job_control.
 	Stop *HoldResponse_Stop `protobuf:"bytes,5,opt,name=stop,proto3,oneof"`
 }
 
@@ -438,8 +438,54 @@ func (x *HoldRequest_Ping) GetSequence() int64 {
 	return 0
 }
 
-// Asks for a lock, a leadership, one run of a job, a place in a group or one shard. Each hold is a separate owner.
-// The sidecar answers with at most one granted, and then with one ended.
+// The names of locks that are held together.
+type HoldRequest_LockSet struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// 1 to 16 different names, in any order. A repeated name counts once.
+	Names         []string `protobuf:"bytes,1,rep,name=names,proto3" json:"names,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldRequest_LockSet) Reset() {
+	*x = HoldRequest_LockSet{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldRequest_LockSet) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldRequest_LockSet) ProtoMessage() {}
+
+func (x *HoldRequest_LockSet) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldRequest_LockSet.ProtoReflect.Descriptor instead.
+func (*HoldRequest_LockSet) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 2}
+}
+
+func (x *HoldRequest_LockSet) GetNames() []string {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
+// Asks for a lock, a set of locks, a leadership, one run of a job, a place in a group, one shard or a bound key. Each
+// hold is a separate owner. The sidecar answers with at most one granted, and then with one ended.
 type HoldRequest_Hold struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number above 0 that no other hold of the stream has.
@@ -453,15 +499,17 @@ type HoldRequest_Hold struct {
 	//	*HoldRequest_Hold_Job
 	//	*HoldRequest_Hold_Group
 	//	*HoldRequest_Hold_ShardOf
+	//	*HoldRequest_Hold_Locks
+	//	*HoldRequest_Hold_Key
 	Target isHoldRequest_Hold_Target `protobuf_oneof:"target"`
-	// Holds the lock together with other shared holders.
+	// Holds the lock, or each lock of a set, together with other shared holders.
 	Shared bool `protobuf:"varint,4,opt,name=shared,proto3" json:"shared,omitempty"`
 	// Holds one of this number of permits of a semaphore, 1 to 65,536; 0 for other locks.
 	Permits int32 `protobuf:"varint,5,opt,name=permits,proto3" json:"permits,omitempty"`
 	// How long to wait for the grant; 0 to try once, unset for no limit. A hold with a limit that creates a job also
 	// runs its latest past time, within catch_up. Without a limit, a new job begins with its next time.
 	Wait *durationpb.Duration `protobuf:"bytes,6,opt,name=wait,proto3" json:"wait,omitempty"`
-	// The value that the leader proclaims, at most 4,096 bytes, or the value of a replica, at most 512 bytes.
+	// The value of a leader or a key, at most 4,096 bytes, or the value of a replica, at most 512 bytes.
 	Value []byte `protobuf:"bytes,7,opt,name=value,proto3" json:"value,omitempty"`
 	// The current token of the client, which may have changed since the stream began; empty for the token of the
 	// stream.
@@ -475,7 +523,7 @@ type HoldRequest_Hold struct {
 
 func (x *HoldRequest_Hold) Reset() {
 	*x = HoldRequest_Hold{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -487,7 +535,7 @@ func (x *HoldRequest_Hold) String() string {
 func (*HoldRequest_Hold) ProtoMessage() {}
 
 func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -500,7 +548,7 @@ func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Hold.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Hold) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 2}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 3}
 }
 
 func (x *HoldRequest_Hold) GetId() int64 {
@@ -557,6 +605,24 @@ func (x *HoldRequest_Hold) GetShardOf() string {
 	if x != nil {
 		if x, ok := x.Target.(*HoldRequest_Hold_ShardOf); ok {
 			return x.ShardOf
+		}
+	}
+	return ""
+}
+
+func (x *HoldRequest_Hold) GetLocks() *HoldRequest_LockSet {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_Locks); ok {
+			return x.Locks
+		}
+	}
+	return nil
+}
+
+func (x *HoldRequest_Hold) GetKey() string {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_Key); ok {
+			return x.Key
 		}
 	}
 	return ""
@@ -635,6 +701,20 @@ type HoldRequest_Hold_ShardOf struct {
 	ShardOf string `protobuf:"bytes,12,opt,name=shard_of,json=shardOf,proto3,oneof"`
 }
 
+type HoldRequest_Hold_Locks struct {
+	// A set of locks. The sidecar acquires them in the order of their names, and grants the hold when it has all. If
+	// one is lost later, it sends stop, and keeps the others until the drop. Send it only if opened has announced
+	// lock_sets.
+	Locks *HoldRequest_LockSet `protobuf:"bytes,13,opt,name=locks,proto3,oneof"`
+}
+
+type HoldRequest_Hold_Key struct {
+	// A key, which gets the value and is bound to the session. The sidecar tries until it is stored, whatever wait
+	// says. A drop deletes it. The hold ends with DELETED or REPLACED if another write changes the key. Send it only
+	// if opened has announced bound_keys.
+	Key string `protobuf:"bytes,14,opt,name=key,proto3,oneof"`
+}
+
 func (*HoldRequest_Hold_Lock) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Election) isHoldRequest_Hold_Target() {}
@@ -644,6 +724,10 @@ func (*HoldRequest_Hold_Job) isHoldRequest_Hold_Target() {}
 func (*HoldRequest_Hold_Group) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_ShardOf) isHoldRequest_Hold_Target() {}
+
+func (*HoldRequest_Hold_Locks) isHoldRequest_Hold_Target() {}
+
+func (*HoldRequest_Hold_Key) isHoldRequest_Hold_Target() {}
 
 // Releases a hold, or leaves its queue. It is ignored if the hold has ended.
 type HoldRequest_Drop struct {
@@ -665,7 +749,7 @@ type HoldRequest_Drop struct {
 
 func (x *HoldRequest_Drop) Reset() {
 	*x = HoldRequest_Drop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -677,7 +761,7 @@ func (x *HoldRequest_Drop) String() string {
 func (*HoldRequest_Drop) ProtoMessage() {}
 
 func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -690,7 +774,7 @@ func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Drop.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Drop) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 3}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
 }
 
 func (x *HoldRequest_Drop) GetId() int64 {
@@ -730,7 +814,7 @@ type HoldRequest_Close struct {
 
 func (x *HoldRequest_Close) Reset() {
 	*x = HoldRequest_Close{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -742,7 +826,7 @@ func (x *HoldRequest_Close) String() string {
 func (*HoldRequest_Close) ProtoMessage() {}
 
 func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -755,7 +839,7 @@ func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Close.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Close) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 5}
 }
 
 // The session is open.
@@ -773,14 +857,18 @@ type HoldResponse_Opened struct {
 	// Whether the sidecar accepts the fields that need job_control; false before release 0.5.0.
 	JobControl bool `protobuf:"varint,5,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
 	// Whether the sidecar runs groups; false before release 0.8.0.
-	Groups        bool `protobuf:"varint,6,opt,name=groups,proto3" json:"groups,omitempty"`
+	Groups bool `protobuf:"varint,6,opt,name=groups,proto3" json:"groups,omitempty"`
+	// Whether the sidecar holds sets of locks; false before release 0.9.0.
+	LockSets bool `protobuf:"varint,7,opt,name=lock_sets,json=lockSets,proto3" json:"lock_sets,omitempty"`
+	// Whether the sidecar holds keys; false before release 0.9.0.
+	BoundKeys     bool `protobuf:"varint,8,opt,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HoldResponse_Opened) Reset() {
 	*x = HoldResponse_Opened{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -792,7 +880,7 @@ func (x *HoldResponse_Opened) String() string {
 func (*HoldResponse_Opened) ProtoMessage() {}
 
 func (x *HoldResponse_Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -850,6 +938,20 @@ func (x *HoldResponse_Opened) GetGroups() bool {
 	return false
 }
 
+func (x *HoldResponse_Opened) GetLockSets() bool {
+	if x != nil {
+		return x.LockSets
+	}
+	return false
+}
+
+func (x *HoldResponse_Opened) GetBoundKeys() bool {
+	if x != nil {
+		return x.BoundKeys
+	}
+	return false
+}
+
 // The answer to a ping. Of several waiting pings, only the last one is answered.
 type HoldResponse_Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -864,7 +966,7 @@ type HoldResponse_Pong struct {
 
 func (x *HoldResponse_Pong) Reset() {
 	*x = HoldResponse_Pong{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -876,7 +978,7 @@ func (x *HoldResponse_Pong) String() string {
 func (*HoldResponse_Pong) ProtoMessage() {}
 
 func (x *HoldResponse_Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -912,6 +1014,7 @@ type HoldResponse_Granted struct {
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// The fencing token of the grant. For a group, it is the revision at which the replica has joined, and fences nothing.
+	// For a key, it is the revision of the put. For a set of locks, it is the token of the last one.
 	FencingToken int64 `protobuf:"varint,2,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
 	// Only for a job: the planned time of the run, in whole seconds.
 	Planned *timestamppb.Timestamp `protobuf:"bytes,3,opt,name=planned,proto3" json:"planned,omitempty"`
@@ -923,14 +1026,16 @@ type HoldResponse_Granted struct {
 	// Only for a shard: its number, from 0.
 	Shard int32 `protobuf:"varint,6,opt,name=shard,proto3" json:"shard,omitempty"`
 	// Only for a shard: the name of its lock, for a Fence.
-	Lock          string `protobuf:"bytes,7,opt,name=lock,proto3" json:"lock,omitempty"`
+	Lock string `protobuf:"bytes,7,opt,name=lock,proto3" json:"lock,omitempty"`
+	// Only for a set of locks: the token of each lock, by its name.
+	FencingTokens map[string]int64 `protobuf:"bytes,8,rep,name=fencing_tokens,json=fencingTokens,proto3" json:"fencing_tokens,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"varint,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HoldResponse_Granted) Reset() {
 	*x = HoldResponse_Granted{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -942,7 +1047,7 @@ func (x *HoldResponse_Granted) String() string {
 func (*HoldResponse_Granted) ProtoMessage() {}
 
 func (x *HoldResponse_Granted) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1007,13 +1112,20 @@ func (x *HoldResponse_Granted) GetLock() string {
 	return ""
 }
 
-// The work of a run or a shard must end. Signal it as after a loss, and send drop when it has ended. The hold of a
-// shard stays valid until then, however long that takes.
+func (x *HoldResponse_Granted) GetFencingTokens() map[string]int64 {
+	if x != nil {
+		return x.FencingTokens
+	}
+	return nil
+}
+
+// The work of a run, a shard or a set of locks must end. Signal it as after a loss, and send drop when it has ended.
+// The hold of a shard stays valid until then, however long that takes.
 type HoldResponse_Stop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// STOPPED or TIME_LIMIT for a run, MOVED for a shard.
+	// STOPPED or TIME_LIMIT for a run, MOVED for a shard. For a set of locks, the name of a Cause, such as BROKEN.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// What happened.
 	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
@@ -1023,7 +1135,7 @@ type HoldResponse_Stop struct {
 
 func (x *HoldResponse_Stop) Reset() {
 	*x = HoldResponse_Stop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1147,7 @@ func (x *HoldResponse_Stop) String() string {
 func (*HoldResponse_Stop) ProtoMessage() {}
 
 func (x *HoldResponse_Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1083,7 +1195,7 @@ type HoldResponse_Warning struct {
 
 func (x *HoldResponse_Warning) Reset() {
 	*x = HoldResponse_Warning{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1095,7 +1207,7 @@ func (x *HoldResponse_Warning) String() string {
 func (*HoldResponse_Warning) ProtoMessage() {}
 
 func (x *HoldResponse_Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1136,7 +1248,7 @@ type HoldResponse_Ended struct {
 
 func (x *HoldResponse_Ended) Reset() {
 	*x = HoldResponse_Ended{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1148,7 +1260,7 @@ func (x *HoldResponse_Ended) String() string {
 func (*HoldResponse_Ended) ProtoMessage() {}
 
 func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1196,7 +1308,7 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xd5\b\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xce\t\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
@@ -1209,14 +1321,18 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
 	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x1a\"\n" +
 	"\x04Ping\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\x9a\x03\n" +
+	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\x1f\n" +
+	"\aLockSet\x12\x14\n" +
+	"\x05names\x18\x01 \x03(\tR\x05names\x1a\xf2\x03\n" +
 	"\x04Hold\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
 	"\x04lock\x18\x02 \x01(\tH\x00R\x04lock\x12\x1c\n" +
 	"\belection\x18\x03 \x01(\tH\x00R\belection\x122\n" +
 	"\x03job\x18\t \x01(\v2\x1e.synod.coordination.v1.JobSpecH\x00R\x03job\x128\n" +
 	"\x05group\x18\v \x01(\v2 .synod.coordination.v1.GroupSpecH\x00R\x05group\x12\x1b\n" +
-	"\bshard_of\x18\f \x01(\tH\x00R\ashardOf\x12\x16\n" +
+	"\bshard_of\x18\f \x01(\tH\x00R\ashardOf\x12B\n" +
+	"\x05locks\x18\r \x01(\v2*.synod.coordination.v1.HoldRequest.LockSetH\x00R\x05locks\x12\x12\n" +
+	"\x03key\x18\x0e \x01(\tH\x00R\x03key\x12\x16\n" +
 	"\x06shared\x18\x04 \x01(\bR\x06shared\x12\x18\n" +
 	"\apermits\x18\x05 \x01(\x05R\apermits\x12-\n" +
 	"\x04wait\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x14\n" +
@@ -1232,14 +1348,15 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\x8c\t\n" +
+	"\amessage\"\xf1\n" +
+	"\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
-	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xc8\x01\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\x84\x02\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1248,10 +1365,13 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x04jobs\x18\x04 \x01(\bR\x04jobs\x12\x1f\n" +
 	"\vjob_control\x18\x05 \x01(\bR\n" +
 	"jobControl\x12\x16\n" +
-	"\x06groups\x18\x06 \x01(\bR\x06groups\x1ad\n" +
+	"\x06groups\x18\x06 \x01(\bR\x06groups\x12\x1b\n" +
+	"\tlock_sets\x18\a \x01(\bR\blockSets\x12\x1d\n" +
+	"\n" +
+	"bound_keys\x18\b \x01(\bR\tboundKeys\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
-	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xd6\x01\n" +
+	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xff\x02\n" +
 	"\aGranted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12#\n" +
 	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x124\n" +
@@ -1259,7 +1379,11 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\aattempt\x18\x04 \x01(\x05R\aattempt\x12\x1c\n" +
 	"\ttriggered\x18\x05 \x01(\bR\ttriggered\x12\x14\n" +
 	"\x05shard\x18\x06 \x01(\x05R\x05shard\x12\x12\n" +
-	"\x04lock\x18\a \x01(\tR\x04lock\x1aH\n" +
+	"\x04lock\x18\a \x01(\tR\x04lock\x12e\n" +
+	"\x0efencing_tokens\x18\b \x03(\v2>.synod.coordination.v1.HoldResponse.Granted.FencingTokensEntryR\rfencingTokens\x1a@\n" +
+	"\x12FencingTokensEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\x03R\x05value:\x028\x01\x1aH\n" +
 	"\x04Stop\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -1288,56 +1412,60 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_hold_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
 	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
 	(*HoldRequest_Open)(nil),      // 2: synod.coordination.v1.HoldRequest.Open
 	(*HoldRequest_Ping)(nil),      // 3: synod.coordination.v1.HoldRequest.Ping
-	(*HoldRequest_Hold)(nil),      // 4: synod.coordination.v1.HoldRequest.Hold
-	(*HoldRequest_Drop)(nil),      // 5: synod.coordination.v1.HoldRequest.Drop
-	(*HoldRequest_Close)(nil),     // 6: synod.coordination.v1.HoldRequest.Close
-	(*HoldResponse_Opened)(nil),   // 7: synod.coordination.v1.HoldResponse.Opened
-	(*HoldResponse_Pong)(nil),     // 8: synod.coordination.v1.HoldResponse.Pong
-	(*HoldResponse_Granted)(nil),  // 9: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Stop)(nil),     // 10: synod.coordination.v1.HoldResponse.Stop
-	(*HoldResponse_Warning)(nil),  // 11: synod.coordination.v1.HoldResponse.Warning
-	(*HoldResponse_Ended)(nil),    // 12: synod.coordination.v1.HoldResponse.Ended
-	(*durationpb.Duration)(nil),   // 13: google.protobuf.Duration
-	(*ClientSocket)(nil),          // 14: synod.coordination.v1.ClientSocket
-	(*JobSpec)(nil),               // 15: synod.coordination.v1.JobSpec
-	(*GroupSpec)(nil),             // 16: synod.coordination.v1.GroupSpec
-	(JobOutcome)(0),               // 17: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 18: google.protobuf.Timestamp
+	(*HoldRequest_LockSet)(nil),   // 4: synod.coordination.v1.HoldRequest.LockSet
+	(*HoldRequest_Hold)(nil),      // 5: synod.coordination.v1.HoldRequest.Hold
+	(*HoldRequest_Drop)(nil),      // 6: synod.coordination.v1.HoldRequest.Drop
+	(*HoldRequest_Close)(nil),     // 7: synod.coordination.v1.HoldRequest.Close
+	(*HoldResponse_Opened)(nil),   // 8: synod.coordination.v1.HoldResponse.Opened
+	(*HoldResponse_Pong)(nil),     // 9: synod.coordination.v1.HoldResponse.Pong
+	(*HoldResponse_Granted)(nil),  // 10: synod.coordination.v1.HoldResponse.Granted
+	(*HoldResponse_Stop)(nil),     // 11: synod.coordination.v1.HoldResponse.Stop
+	(*HoldResponse_Warning)(nil),  // 12: synod.coordination.v1.HoldResponse.Warning
+	(*HoldResponse_Ended)(nil),    // 13: synod.coordination.v1.HoldResponse.Ended
+	nil,                           // 14: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	(*durationpb.Duration)(nil),   // 15: google.protobuf.Duration
+	(*ClientSocket)(nil),          // 16: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),               // 17: synod.coordination.v1.JobSpec
+	(*GroupSpec)(nil),             // 18: synod.coordination.v1.GroupSpec
+	(JobOutcome)(0),               // 19: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 20: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
 	3,  // 1: synod.coordination.v1.HoldRequest.ping:type_name -> synod.coordination.v1.HoldRequest.Ping
-	4,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
-	5,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
-	6,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
-	7,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
-	8,  // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
-	9,  // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
-	12, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
-	10, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
-	11, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
-	13, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
-	14, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	15, // 13: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	16, // 14: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
-	13, // 15: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	17, // 16: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	13, // 17: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	13, // 18: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	18, // 19: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	0,  // 20: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 21: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	21, // [21:22] is the sub-list for method output_type
-	20, // [20:21] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	5,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
+	6,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
+	7,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
+	8,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
+	9,  // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
+	10, // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
+	13, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
+	11, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
+	12, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
+	15, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
+	16, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
+	17, // 13: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	18, // 14: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
+	4,  // 15: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
+	15, // 16: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	19, // 17: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	15, // 18: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	15, // 19: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	20, // 20: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	14, // 21: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	0,  // 22: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 23: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	23, // [23:24] is the sub-list for method output_type
+	22, // [22:23] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1363,12 +1491,14 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldResponse_Stop_)(nil),
 		(*HoldResponse_Warning_)(nil),
 	}
-	file_synod_coordination_v1_hold_service_proto_msgTypes[4].OneofWrappers = []any{
+	file_synod_coordination_v1_hold_service_proto_msgTypes[5].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
 		(*HoldRequest_Hold_Election)(nil),
 		(*HoldRequest_Hold_Job)(nil),
 		(*HoldRequest_Hold_Group)(nil),
 		(*HoldRequest_Hold_ShardOf)(nil),
+		(*HoldRequest_Hold_Locks)(nil),
+		(*HoldRequest_Hold_Key)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1376,7 +1506,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_hold_service_proto_rawDesc), len(file_synod_coordination_v1_hold_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

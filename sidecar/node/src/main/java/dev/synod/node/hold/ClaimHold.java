@@ -11,7 +11,6 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The hold of a lock or a leadership: passes the client's messages to a {@link Claim}, and answers them. */
@@ -94,19 +93,12 @@ final class ClaimHold extends Hold implements ClaimOwner {
 
     @Override
     public void busy() {
-        end(() -> stream.ended(request.getId(), Status.DEADLINE_EXCEEDED.withDescription(
-                "%s was not granted within %s ms; wait longer, or try again later"
-                        .formatted(subject(), TimeUnit.NANOSECONDS.toMillis(waitNanos()))),
-                "LOCK_WAIT_TIMEOUT"));
+        end(() -> sendTimeout(subject()));
     }
 
-    /** Other errors are about request ids and attachments, which the client does not know. */
     @Override
     public void unanswered(@Nullable CallError last) {
-        boolean isShown =
-                last != null
-                        && (last.code().equals("UNAVAILABLE") || last.code().equals("RESOURCE_EXHAUSTED"));
-        end(() -> sendEnd(last != null && isShown ? exception(last) : noLeader()));
+        end(() -> sendUnanswered(last));
     }
 
     @Override

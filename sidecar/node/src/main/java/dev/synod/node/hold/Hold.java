@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One hold of a stream. It makes its calls with the rights of the client. */
-abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, JobHold, GroupHold, ShardHold {
+abstract sealed class Hold implements ClaimCalls.Transport
+        permits ClaimHold, LockSetHold, KeyHold, JobHold, GroupHold, ShardHold {
     /** Longer waits have no limit, because their nanoseconds may not fit into a long. */
     private static final long WAIT_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_650);
 
@@ -45,6 +46,12 @@ abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, Jo
     static String reason(StatusRuntimeException error) {
         ErrorInfo info = Errors.info(error);
         return info == null ? error.getStatus().getCode().name() : info.getReason();
+    }
+
+    static String reason(Cause cause) {
+        return cause == Cause.CAUSE_UNSPECIFIED || cause == Cause.UNRECOGNIZED
+                ? "CLAIM_LOST"
+                : cause.name().substring("CAUSE_".length());
     }
 
     /** The calls of a hold fail with no other exception. */
@@ -82,11 +89,24 @@ abstract sealed class Hold implements ClaimCalls.Transport permits ClaimHold, Jo
         stream.ended(request.getId(), error.getStatus(), reason(error));
     }
 
+    final void sendTimeout(String subject) {
+        stream.ended(request.getId(), Status.DEADLINE_EXCEEDED.withDescription(
+                "%s was not granted within %s ms; wait longer, or try again later"
+                        .formatted(subject, TimeUnit.NANOSECONDS.toMillis(waitNanos()))),
+                "LOCK_WAIT_TIMEOUT");
+    }
+
+    /** Other errors are about request ids and attachments, which the client does not know. */
+    final void sendUnanswered(@Nullable CallError last) {
+        boolean isShown =
+                last != null
+                        && (last.code().equals("UNAVAILABLE") || last.code().equals("RESOURCE_EXHAUSTED"));
+        sendEnd(last != null && isShown ? exception(last) : noLeader());
+    }
+
     /** {@code text} is the reason that an administrator gave, if any. */
     final void sendLoss(String subject, Cause cause, String text) {
-        String reason = cause == Cause.CAUSE_UNSPECIFIED || cause == Cause.UNRECOGNIZED
-                ? "CLAIM_LOST"
-                : cause.name().substring("CAUSE_".length());
+        String reason = reason(cause);
         stream.ended(request.getId(), Status.FAILED_PRECONDITION.withDescription(
                 "%s was lost (%s); stop the work that it protects, and ask for it again"
                         .formatted(subject, text.isEmpty() ? reason : reason + ": " + text)),

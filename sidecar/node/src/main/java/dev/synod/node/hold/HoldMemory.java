@@ -22,6 +22,8 @@ final class HoldMemory {
     /** A replica keeps its record and a watch, and a few facts about each shard of its group. */
     private static final int GROUP_BYTES = 4_096;
     private static final int GROUP_BYTES_PER_SHARD = 12;
+    /** A bound key has a watch. */
+    private static final int KEY_BYTES = 1_500;
     private static final int CLIENT_BYTES = 512;
 
     private final SharedLimit.Use share;
@@ -84,6 +86,8 @@ final class HoldMemory {
             case JOB -> JOB_BYTES + request.getJob().getSchedule().length();
             case GROUP -> GROUP_BYTES + GROUP_BYTES_PER_SHARD * request.getGroup().getShards();
             case SHARD_OF -> SHARD_BYTES;
+            case LOCKS -> HOLD_BYTES * (1 + request.getLocks().getNamesCount());
+            case KEY -> KEY_BYTES;
             case LOCK, ELECTION, TARGET_NOT_SET -> HOLD_BYTES;
         };
         return own + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);

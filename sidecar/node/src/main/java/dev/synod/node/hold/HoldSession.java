@@ -185,7 +185,8 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         number = attached.getSessionNumber();
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
-                .setSessionId(id).setJobs(true).setJobControl(true).setGroups(true);
+                .setSessionId(id).setJobs(true).setJobControl(true).setGroups(true)
+                .setLockSets(true).setBoundKeys(true);
         stream.send(response);
         stream.readOn();
     }

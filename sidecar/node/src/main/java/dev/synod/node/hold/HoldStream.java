@@ -210,6 +210,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case JOB -> new JobHold(this, client, request, owner, Objects.requireNonNull(job));
             case GROUP -> new GroupHold(this, client, request, owner);
             case SHARD_OF -> new ShardHold(this, client, request, owner);
+            case LOCKS -> new LockSetHold(this, client, request, owner);
+            case KEY -> new KeyHold(this, client, request, owner);
             case LOCK, ELECTION, TARGET_NOT_SET -> new ClaimHold(this, client, request, owner);
         };
         hasJobs |= job != null;
@@ -233,6 +235,9 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             if (job.hasTimeLimit()) {
                 job.getTimeLimitBuilder().setUnknownFields(none);
             }
+        }
+        if (received.hasLocks()) {
+            request.getLocksBuilder().setUnknownFields(none);
         }
         if (received.hasGroup()) {
             request.getGroupBuilder().setUnknownFields(none);
@@ -285,6 +290,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case LOCK -> request.getShared() && hasPermits || !request.getValue().isEmpty()
                     ? invalid("lock", "can have shared or permits, but not both, and no value")
                     : null;
+            case LOCKS -> LockSetHold.refusal(request);
+            case KEY -> request.getShared() || hasPermits
+                    ? invalid("key", "is no lock; remove shared and permits")
+                    : null;
             case ELECTION -> request.getShared() || hasPermits
                     ? invalid("election", "has one leader; remove shared and permits")
                     : null;
@@ -296,7 +305,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                     || !request.getValue().isEmpty()
                             ? invalid("shard_of", "waits for a shard; remove shared, permits, wait and value")
                             : refusalOfName("group", request.getShardOf(), GroupHold.NAME_ADDITION_MAX);
-            case TARGET_NOT_SET -> invalid("hold", "has no name; set lock, election, job, group or shard_of");
+            case TARGET_NOT_SET ->
+                    invalid("hold", "has no name; set lock, locks, election, job, group, shard_of or key");
         };
     }
 
@@ -354,7 +364,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                 "has %s bytes; allowed: at most %s".formatted(bytes, bytesMax));
     }
 
-    private static StatusRuntimeException invalid(String field, String text) {
+    static StatusRuntimeException invalid(String field, String text) {
         return invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID, field, text);
     }
 

@@ -283,7 +283,8 @@ public final class Methods {
                     (request, needs) -> {}),
             method(HoldServiceGrpc.getHoldMethod(), HoldRequest.class,
                     CALLS, NEVER, """
-                            a known name; each hold in the stream needs `hold` for its lock or election, or \
+                            a known name; each hold in the stream needs `hold` for its locks or election, \
+                            `read` and `write` for its key, or \
                             `read`, `write` and `hold` for its job or group""",
                     (request, needs) -> {}));
 

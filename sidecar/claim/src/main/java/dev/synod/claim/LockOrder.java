@@ -1,0 +1,32 @@
+package dev.synod.claim;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The order in which all clients acquire a set of locks. A client waits only for a lock that comes after all
+ * that it holds, so no waits form a cycle. Each queue is served in order, so no client starves.
+ *
+ * <p>The order must never change, because programs of different releases wait for each other.
+ */
+public final class LockOrder {
+    /** This number of the longest names fits into one message of the stream {@code Hold}. */
+    public static final int LOCKS_MAX = 16;
+
+    private LockOrder() {}
+
+    /**
+     * Returns each name once, in the order of their bytes. Valid names have only ASCII.
+     *
+     * @throws IllegalArgumentException if there are no names, or too many
+     */
+    public static List<String> of(Collection<String> names) {
+        var sorted = new TreeSet<>(names);
+        if (sorted.isEmpty() || sorted.size() > LOCKS_MAX) {
+            throw new IllegalArgumentException(
+                    "the set of locks has %s names; allowed: 1 to %s".formatted(sorted.size(), LOCKS_MAX));
+        }
+        return List.copyOf(sorted);
+    }
+}
