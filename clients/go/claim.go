@@ -109,7 +109,8 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 
 func nameOf(request *pb.HoldRequest_Hold) string {
 	return request.GetLock() + request.GetElection() + request.GetJob().GetName() +
-		request.GetGroup().GetName() + request.GetShardOf()
+		request.GetGroup().GetName() + request.GetShardOf() + request.GetKey() +
+		strings.Join(request.GetLocks().GetNames(), ",")
 }
 
 // whyNoTurn returns the error of a call that has ended in the queue of the client.

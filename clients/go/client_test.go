@@ -57,6 +57,21 @@ func TestWithASidecar(t *testing.T) {
 			strings.NewReader(`{"name":"`+name+`","reason":"it hangs"}`))).Body.Close()
 	}
 
+	t.Run("a write refuses a condition that it cannot check, and an update ends with its function", func(t *testing.T) {
+		c, broken := client(t), errors.New("no number")
+		deletion := []synod.Operation{synod.OpDeletePrefix("checked")}
+		must(c.Put(ctx, "checked", nil))
+		hasReason(t, second(c.Commit(ctx, synod.Transaction{Then: deletion}, synod.IfRevision(1))), "ARGUMENT_INVALID", "RevisionIs")
+		hasReason(t, second(c.DeletePrefix(ctx, "checked", synod.IfRevision(1))), "ARGUMENT_INVALID", "RevisionIs")
+		when := []synod.Compare{synod.VersionIs("checked", ">=", 5)}
+		hasReason(t, second(c.Commit(ctx, synod.Transaction{When: when, Then: deletion})), "ARGUMENT_INVALID", "relation")
+		hasReason(t, second(c.Put(ctx, "checked\xff", nil)), "NAME_INVALID", "")
+		is(t, second(c.Update(ctx, "checked", func(synod.Value) ([]byte, error) { return nil, broken })), broken)
+		if entries := must(c.List(ctx, "checked")).Entries; len(entries) != 1 || entries[0].Version != 1 {
+			t.Fatalf("got %v, want the key unchanged", entries)
+		}
+	})
+
 	t.Run("goroutines exclude each other, and their tokens increase", func(t *testing.T) {
 		c := client(t)
 		var last int64
@@ -182,7 +197,7 @@ func TestWithASidecar(t *testing.T) {
 		hasReason(t, second(c.Lock(ctx, "\xff")), "ARGUMENT_INVALID", "use a name")
 		hasReason(t, second(c.Lock(ctx, "a", synod.Permits(0))), "ARGUMENT_INVALID", "allowed")
 		hasReason(t, second(c.Lead(ctx, "a", synod.Proclaim(make([]byte, 5000)))), "VALUE_TOO_LARGE", "allowed")
-		hasReason(t, second(c.Put(ctx, "a", make([]byte, 2<<20))), "REQUEST_TOO_LARGE", "1 MiB")
+		hasReason(t, second(c.Put(ctx, "a", make([]byte, 2<<20))), "VALUE_TOO_LARGE", "1 MiB")
 		hasReason(t, second(sidecar.Client(t, synod.TTL(0)).Lock(ctx, "a")), "ARGUMENT_INVALID", "ttl")
 		missing := synod.TokenFile(filepath.Join(t.TempDir(), "token"))
 		hasReason(t, second(client(t, missing).Lock(ctx, "a")), "UNAUTHENTICATED", "SYNOD_TOKEN_FILE")

@@ -24,8 +24,12 @@ var (
 	ErrNotLeader = errors.New("synod: this candidate does not lead")
 	// ErrNotFound means that a key does not exist, an election has no leader, or a shard has no owner.
 	ErrNotFound = errors.New("synod: not found")
-	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision].
+	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision], or that others have
+	// always changed it before [Client.Update] could.
 	ErrRevisionMismatch = errors.New("synod: the key has another revision")
+	// ErrRevisionCompacted means that the cluster no longer has the history of a revision. Read the current values,
+	// and continue from there.
+	ErrRevisionCompacted = errors.New("synod: the history of the revision is gone")
 	// ErrClosed means that the client or the candidate was closed.
 	ErrClosed = errors.New("synod: the client is closed")
 )
@@ -63,8 +67,7 @@ func (e *Error) Unwrap() error { return e.cause }
 func (e *Error) isTemporary() bool {
 	switch e.Reason {
 	case "SIDECAR_UNAVAILABLE", "DEADLINE_EXCEEDED", "CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING",
-		"SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "SESSION_NOT_ATTACHED", "CLAIM_LOST",
-		"REVISION_COMPACTED":
+		"SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "SESSION_NOT_ATTACHED", "CLAIM_LOST":
 		return true
 	}
 	return e.temporary || e.Code == codes.Unavailable
@@ -84,6 +87,7 @@ var causes = map[string]error{
 	"JOB_NOT_DUE":         errNotDue,
 	"FENCING_TOKEN_STALE": ErrLockLost,
 	"REVISION_MISMATCH":   ErrRevisionMismatch,
+	"REVISION_COMPACTED":  ErrRevisionCompacted,
 }
 
 // failure converts the error of a call with this context.
@@ -132,6 +136,20 @@ func errorInfo(err error) *errdetails.ErrorInfo {
 		}
 	}
 	return nil
+}
+
+func badInput(reason, message string) *Error {
+	return &Error{Code: codes.InvalidArgument, Reason: reason, Message: message}
+}
+
+// startsOver makes the end of the history a temporary error, for an attempt that begins with the current values.
+func (c *Client) startsOver(ctx context.Context, err error) error {
+	if err != nil {
+		if failure := c.failure(ctx, err); errors.Is(failure, ErrRevisionCompacted) {
+			return failure.asTemporary()
+		}
+	}
+	return err
 }
 
 func closed() *Error {

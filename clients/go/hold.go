@@ -9,6 +9,17 @@ import (
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
+// Grant has the methods that a [Hold], a [LockSet] and a [BoundKey] share. They are described at [Hold].
+type Grant interface {
+	Context() context.Context
+	Held() bool
+	EnsureHeld() error
+	GuaranteedFor() time.Duration
+	Release() error
+
+	own() *Hold
+}
+
 // Hold is a granted lock or leadership. A loss is final: ask again to get a new hold with a new token.
 type Hold struct {
 	session *session
@@ -54,6 +65,13 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 // Token returns the fencing token, which is greater than that of every earlier holder. Send it with each
 // write that the hold protects.
 func (h *Hold) Token() int64 { return h.token }
+
+// Fence returns the token with the name of its lock or election, for [WhileValid] in another process.
+func (h *Hold) Fence() Fence {
+	return Fence{Name: h.name, Token: h.token, Election: h.kind == pb.ClaimKind_CLAIM_KIND_ELECTION}
+}
+
+func (h *Hold) own() *Hold { return h }
 
 // Context ends when the hold is lost or released. Its [context.Cause] is then the error of [Hold.EnsureHeld].
 func (h *Hold) Context() context.Context { return h.ctx }

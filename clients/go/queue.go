@@ -2,6 +2,7 @@ package synod
 
 import (
 	"context"
+	"strings"
 	"sync"
 	"time"
 
@@ -47,6 +48,7 @@ type claimQueues struct {
 // claimKind is equal for claims of which a later one would wait at least as long as an earlier one.
 type claimKind struct {
 	lock, election, job, group string
+	locks, key                 string
 	permits                    int32
 	shared, triesOnce          bool
 }
@@ -59,7 +61,8 @@ type claimQueue struct {
 // inTurn runs claim when it has a place. It returns false if the context ends or the wait is over first.
 func (q *claimQueues) inTurn(ctx context.Context, request *pb.HoldRequest_Hold, wait time.Duration, claim func()) bool {
 	kind := claimKind{request.GetLock(), request.GetElection(), request.GetJob().GetName(),
-		request.GetGroup().GetName(), request.Permits, request.Shared, wait == 0}
+		request.GetGroup().GetName(), strings.Join(request.GetLocks().GetNames(), ","), request.GetKey(),
+		request.Permits, request.Shared, wait == 0}
 	if kind.triesOnce {
 		wait = unlimited // only the sidecar knows whether the lock is free
 	}

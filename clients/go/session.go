@@ -39,6 +39,8 @@ type session struct {
 
 	hasJobControl bool
 	hasGroups     bool
+	hasLockSets   bool
+	hasBoundKeys  bool
 	guarantee     guarantee
 }
 
@@ -92,6 +94,12 @@ func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
 	}
 	if request.GetGroup() != nil && !s.hasGroups {
 		return s.client.tooOld("groups", "0.8.0")
+	}
+	if request.GetLocks() != nil && !s.hasLockSets {
+		return s.client.tooOld("sets of locks", "0.9.0")
+	}
+	if _, isKey := request.Target.(*pb.HoldRequest_Hold_Key); isKey && !s.hasBoundKeys {
+		return s.client.tooOld("Bind", "0.9.0")
 	}
 	request.JobControl = h.isJob && s.hasJobControl
 	s.lastID++

@@ -86,6 +86,7 @@ func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn, late *ti
 	s.locked(func() {
 		s.key, s.number, s.hasJobs = opened.GetSessionId(), opened.GetSessionNumber(), opened.GetJobs()
 		s.hasJobControl, s.hasGroups = opened.GetJobControl(), opened.GetGroups()
+		s.hasLockSets, s.hasBoundKeys = opened.GetLockSets(), opened.GetBoundKeys()
 	})
 	return err
 }

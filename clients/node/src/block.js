@@ -3,7 +3,7 @@ import { isGeneratorFunction } from "node:util/types";
 import { check, SynodError } from "./errors.js";
 
 /** @import { Claim } from "./claim.js" */
-/** @import { Hold } from "./hold.js" */
+/** @import { Grant } from "./hold.js" */
 
 const GENERATOR = "A generator runs after the callback has returned, and so without the lock. Iterate it inside an async callback.";
 const OBSERVABLE = "An Observable runs after the callback has returned, and so without the lock. Return lastValueFrom(observable).";
@@ -27,9 +27,10 @@ export function checkWork(work) {
 /**
  * Runs a block: a callback for which the client waits before it gives the claim away.
  * @template T
+ * @template {Grant} G
  * @param {Claim} claim
- * @param {Hold} hold
- * @param {(hold: Hold) => T | Promise<T>} work
+ * @param {G} hold
+ * @param {(hold: G) => T | Promise<T>} work
  * @returns {Promise<T>}
  */
 export async function runBlock(claim, hold, work, { failureEndsHold = true } = {}) {

@@ -14,8 +14,8 @@ export class Claim {
   session;
   id = 0;
   token = 0n;
-  /** What the grant of a job or a shard says. */
-  grant = { planned: "", attempt: 0, triggered: false, shard: 0, lock: "" };
+  /** What the grant of a job, a shard or a set of locks says. */
+  grant = { planned: "", attempt: 0, triggered: false, shard: 0, lock: "", fencingTokens: {} };
   /** The error of the work of a job or a shard. */
   failure = "";
   /** How long the work of a job or a group may continue when its client is closed. */
@@ -65,10 +65,10 @@ export class Claim {
     this.name = name;
     /** @type {"lock" | "election"} */
     this.kind = "election" in request ? "election" : "lock";
-    this.target = ["lock", "election", "job", "group", "shardOf"].find((target) => target in request);
+    this.target = ["lock", "election", "job", "group", "shardOf", "locks", "key"].find((target) => target in request);
     this.isJob = this.target === "job";
     /** Whether the sidecar gives work to it, which a client that stops does not take. */
-    this.isAssigned = this.target !== "lock" && this.target !== "election";
+    this.isAssigned = this.isJob || this.target === "group" || this.target === "shardOf";
     this.request = request;
     this.waitMs = waitMs;
     this.waitsUntil = performance.now() + waitMs;

@@ -5,10 +5,11 @@ import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
 import { check, closed } from "./errors.js";
 import { Group } from "./group.js";
-import { Hold } from "./hold.js";
+import { BoundKey, Hold, LockSet } from "./hold.js";
 import { perform, runAll } from "./job.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
+import { Values } from "./values.js";
 import { checkWait } from "./waiting.js";
 import { follow } from "./watch.js";
 import { finishAtTermination } from "./work.js";
@@ -17,6 +18,7 @@ import { finishAtTermination } from "./work.js";
 const NAME_BYTES_MAX = 256;
 const CANDIDATE_BYTES_MAX = 4096;
 const REPLICA_BYTES_MAX = 512;
+const LOCKS_MAX = 16;
 const SCHEDULE_BYTES_MAX = 1024;
 /** Covers a scheduler of the application whose clock is a little ahead of the sidecar's. */
 const DUE_WAIT_MS = 2000;
@@ -56,21 +58,15 @@ const DUE_WAIT_MS = 2000;
  * @property {number} [maxShards] the greatest number of shards that this replica holds; by default there is no limit
  */
 /**
- * @typedef {object} Conditions
- * @property {bigint} [ifRevision] the revision that the key must have, 0n if it must not exist
- * @property {Hold} [whileHeld] the cluster checks the token of this hold, or the error is a LockLost
- */
-/**
  * @typedef {object} WatchOptions
  * @property {AbortSignal} [signal] ends the loop
  * @property {(current: boolean) => void} [onCurrent] gets true when the loop has handled a current state, and false
  *   when an outage begins or the loop ends
  */
-/** @typedef {{ data: Buffer, revision: bigint }} Value */
 /** @typedef {{ identity: string, value: Buffer, token: bigint }} Leader */
 
 /** A client of one sidecar. It connects at its first use. */
-export class Client {
+export class Client extends Values {
   #sidecar;
   #claims;
   #namespace;
@@ -80,6 +76,11 @@ export class Client {
 
   /** @param {ClientOptions} [options] */
   constructor({ endpoint, namespace, tokenFile, identity, ttlMs = 10_000, timeoutMs = 30_000, log = warn } = {}) {
+    super({
+      timeoutMs: Number(timeoutMs),
+      call: (method, request, options) => this.#call(method, request, options),
+      follow: (route, read, options, position) => this.#follow(route, read, options, position),
+    });
     check(typeof log === "function", `log has the type ${typeof log}; use a function that takes a message`);
     check(ttlMs >= 1000 && ttlMs <= 3_600_000, `ttlMs is ${ttlMs}; allowed: 1000 to 3600000`);
     check(timeoutMs >= 1 && timeoutMs <= 3_600_000, `timeoutMs is ${timeoutMs}; allowed: 1 to 3600000`);
@@ -127,6 +128,51 @@ export class Client {
     } finally {
       await hold.release();
     }
+  }
+
+  /**
+   * Acquires 1 to 16 locks together, or rejects with a LockTimeout and holds none. Callers with overlapping sets never
+   * deadlock, in whatever order they name them. A repeated name counts once.
+   * @param {readonly string[] | ReadonlySet<string>} names
+   * @param {WaitOptions & { shared?: boolean }} [options]
+   */
+  async lockAll(names, options = {}) {
+    const claim = newLockSet(names, options);
+    await this.#acquire(claim, options.signal);
+    return new LockSet(claim);
+  }
+
+  /**
+   * Runs `work` under the locks of `lockAll`, as `withLock` does. The signal aborts if any of them is lost.
+   * @template T
+   * @param {readonly string[] | ReadonlySet<string>} names
+   * @param {WaitOptions & { shared?: boolean }} options
+   * @param {(locks: LockSet) => T | Promise<T>} work
+   * @returns {Promise<T>}
+   */
+  async withLocks(names, options, work) {
+    checkWork(work);
+    const claim = newLockSet(names, options);
+    await this.#acquire(claim, options?.signal);
+    const locks = new LockSet(claim);
+    try {
+      return await runBlock(claim, locks, work);
+    } finally {
+      await locks.release();
+    }
+  }
+
+  /**
+   * Stores a value of at most 4 KiB, which is deleted at its release, and when the session of this client ends. It
+   * replaces an existing value. The signal of the result aborts if the key may be gone, or another write changes it.
+   * @param {string} key
+   * @param {string | Uint8Array} value
+   * @param {WaitOptions} [options] limit the wait for the cluster
+   */
+  async bind(key, value, { waitMs, signal } = {}) {
+    const claim = newClaim(key, { key, value: encodeValue(value, CANDIDATE_BYTES_MAX) }, waitMs);
+    await this.#acquire(claim, signal);
+    return new BoundKey(claim);
   }
 
   /**
@@ -223,64 +269,6 @@ export class Client {
   }
 
   /**
-   * Returns all keys with a prefix, sorted, at one revision.
-   * @param {string} [prefix]
-   * @returns {Promise<string[]>}
-   */
-  async keys(prefix = "") {
-    const request = { range: prefix ? { prefix } : undefined, keysOnly: true, pageSize: 1000, pageToken: "" };
-    const deadline = performance.now() + this.#sidecar.timeoutMs;
-    const keys = [];
-    do {
-      const page = await this.#call("ValueService/ListValues", request, { deadline });
-      for (const { key } of page.values) keys.push(key);
-      request.pageToken = page.nextPageToken;
-    } while (request.pageToken);
-    return keys;
-  }
-
-  /**
-   * Returns the value of a key, or undefined if the key does not exist.
-   * @param {string} key
-   */
-  async get(key) {
-    const { found, value } = await this.#call("ValueService/GetValue", { key });
-    return found ? toValue(value) : undefined;
-  }
-
-  /**
-   * Stores a value and returns its revision.
-   * @param {string} key
-   * @param {string | Uint8Array} value
-   * @param {Conditions} [conditions]
-   */
-  async put(key, value, conditions = {}) {
-    const request = { key, value: Buffer.from(value).toString("base64"), ...toFields(conditions) };
-    return BigInt((await this.#call("ValueService/PutValue", request, { writes: true })).revision);
-  }
-
-  /**
-   * Deletes a key, and returns whether it existed.
-   * @param {string} key
-   * @param {Conditions} [conditions]
-   * @returns {Promise<boolean>}
-   */
-  async delete(key, conditions = {}) {
-    return (await this.#call("ValueService/DeleteValue", { key, ...toFields(conditions) }, { writes: true })).deleted;
-  }
-
-  /**
-   * Yields all values under a prefix: at once, and after each change, until the signal aborts or the client is closed.
-   * It outlasts any outage, and then continues with the current values, so it may skip states in between.
-   * @param {string} [prefix]
-   * @param {WatchOptions} [options]
-   * @returns {AsyncGenerator<Map<string, Value>, void>}
-   */
-  async *watch(prefix = "", options = {}) {
-    yield* this.#follow(`watch/${encodeURIComponent(prefix)}`, views, options);
-  }
-
-  /**
    * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
    * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting. Before
    * all that, runs get their `finishWithinMs`, and shards get one TTL to move to other replicas, during which the client
@@ -300,8 +288,10 @@ export class Client {
    * @param {string} route
    * @param {(messages: AsyncIterable<any>) => AsyncIterable<T>} read
    * @param {WatchOptions} options
+   * @param {() => bigint} [position]
+   * @returns {AsyncGenerator<T, void>}
    */
-  async *#follow(route, read, { signal, onCurrent = () => {} }) {
+  async *#follow(route, read, { signal, onCurrent = () => {} }, position) {
     check(typeof onCurrent === "function", `onCurrent has the type ${typeof onCurrent}; use a function`);
     if (signal?.aborted || this.#claims.closed) return;
     const path = `/v1/${route}?namespace=${encodeURIComponent(this.#namespace)}`;
@@ -310,7 +300,7 @@ export class Client {
     signal?.addEventListener("abort", end);
     this.#watches.add(ending);
     try {
-      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, log: this.#log });
+      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, log: this.#log, position });
     } finally {
       signal?.removeEventListener("abort", end);
       this.#watches.delete(ending);
@@ -377,6 +367,20 @@ function newLock(name, { waitMs, shared, permits } = {}) {
 }
 
 /**
+ * The sidecar decides the order. The names are sorted only so that equal sets share a queue in the client.
+ * @param {readonly string[] | ReadonlySet<string>} names
+ * @param {WaitOptions & { shared?: boolean }} [options]
+ */
+function newLockSet(names, { waitMs = Infinity, shared } = {}) {
+  check(Symbol.iterator in Object(names) && typeof names !== "string", `the names are "${names}"; use an array of names`);
+  const unique = [...new Set(names)].sort();
+  unique.forEach(checkName);
+  check(unique.length >= 1 && unique.length <= LOCKS_MAX, `the set of locks has ${unique.length} names; allowed: 1 to 16`);
+  checkWait(waitMs);
+  return new Claim(unique.join(), { locks: { names: unique }, shared: Boolean(shared) }, waitMs);
+}
+
+/**
  * @param {string} name
  * @param {string | Uint8Array} [value]
  * @param {number} [waitMs]
@@ -420,22 +424,6 @@ function newRun(name, schedule, options = {}, waitMs) {
   return Object.assign(newClaim(name, { job }, waitMs), { finishWithinMs });
 }
 
-/** @param {Conditions} conditions */
-function toFields({ ifRevision, whileHeld: hold }) {
-  hold?.ensureHeld();
-  const kind = hold?.kind === "lock" ? "CLAIM_KIND_LOCK" : "CLAIM_KIND_ELECTION";
-  const fences = hold && [{ kind, name: hold.name, fencingToken: `${hold.token}` }];
-  return { ifModRevision: ifRevision?.toString(), fences };
-}
-
-/**
- * @param {{ value: string, modRevision: string }} stored
- * @returns {Value}
- */
-function toValue({ value, modRevision }) {
-  return { data: Buffer.from(value, "base64"), revision: BigInt(modRevision) };
-}
-
 /**
  * @param {{ claimant: { identity: string }, value: string, fencingToken: string }} [leader]
  * @returns {Leader | undefined}
@@ -457,19 +445,5 @@ async function* leaders(messages) {
       leader = left && left.fencingToken === leader?.fencingToken ? undefined : (elected ?? proclaimed ?? leader);
     }
     if (state || leader !== previous) yield toLeader(leader);
-  }
-}
-
-/** @param {AsyncIterable<any>} messages */
-async function* views(messages) {
-  /** @type {Map<string, Value>} */
-  const view = new Map();
-  for await (const { snapshot, changes } of messages) {
-    for (const stored of snapshot?.values ?? []) view.set(stored.key, toValue(stored));
-    for (const { put, deletion } of changes?.events ?? []) {
-      if (put) view.set(put.key, toValue(put));
-      if (deletion) view.delete(deletion.key);
-    }
-    if (changes || (snapshot && !snapshot.more)) yield new Map(view);
   }
 }

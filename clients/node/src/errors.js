@@ -25,8 +25,16 @@ export class LockTimeout extends SynodError {}
 /** The lock or leadership is no longer held. Stop the work that depends on it. */
 export class LockLost extends SynodError {}
 
+/** The cluster no longer has the history of this revision. Read the current values, and continue from there. */
+export class RevisionCompacted extends SynodError {}
+
 /** @type {Record<string, typeof SynodError>} */
-const KINDS = { LOCK_WAIT_TIMEOUT: LockTimeout, JOB_NOT_DUE: LockTimeout, FENCING_TOKEN_STALE: LockLost };
+const KINDS = {
+  LOCK_WAIT_TIMEOUT: LockTimeout,
+  JOB_NOT_DUE: LockTimeout,
+  FENCING_TOKEN_STALE: LockLost,
+  REVISION_COMPACTED: RevisionCompacted,
+};
 /**
  * For these reasons, the advice of the sidecar is about headers, request ids and paths, which users do not see.
  * @type {Record<string, string>}

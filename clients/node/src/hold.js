@@ -1,25 +1,31 @@
 import { enclosingBlocks } from "./block.js";
 import { LockLost, SynodError } from "./errors.js";
 
-/** A granted lock or leadership. */
-export class Hold {
+/** @import { Claim } from "./claim.js" */
+
+/** @type {WeakMap<Grant, Claim>} */
+const claims = new WeakMap();
+
+/**
+ * Returns the secret key of the session in which a hold was granted.
+ * @param {Grant} grant
+ */
+export function sessionKeyOf(grant) {
+  grant.ensureHeld();
+  return claims.get(grant)?.session?.key();
+}
+
+/** What all holds share: a lock, a leadership, a set of locks and a bound key. */
+export class Grant {
   #claim;
 
   /**
    * Only the client creates holds.
-   * @param {import("./claim.js").Claim} claim
+   * @param {Claim} claim
    */
   constructor(claim) {
     this.#claim = claim;
-    /** @readonly */
-    this.name = claim.grant.lock || claim.name;
-    /** @type {"lock" | "election"} */
-    this.kind = claim.kind;
-    /**
-     * The fencing token. Send it with every write that the hold protects.
-     * @readonly
-     */
-    this.token = claim.token;
+    claims.set(this, claim);
     /**
      * Aborts with a LockLost when the hold is lost, its callback fails, or its candidate or client is closed. It does
      * not abort at a normal release.
@@ -63,5 +69,60 @@ export class Hold {
   async [Symbol.asyncDispose]() {
     await this.release();
     this.signal.throwIfAborted();
+  }
+}
+
+/** A granted lock or leadership. An object with only its `name`, `kind` and `token` is a fence for other processes. */
+export class Hold extends Grant {
+  /**
+   * Only the client creates holds.
+   * @param {Claim} claim
+   */
+  constructor(claim) {
+    super(claim);
+    /** @readonly */
+    this.name = claim.grant.lock || claim.name;
+    /** @type {"lock" | "election"} */
+    this.kind = claim.kind;
+    /**
+     * The fencing token. Send it with every write that the hold protects.
+     * @readonly
+     */
+    this.token = claim.token;
+  }
+}
+
+/** The hold of several locks. It is lost as soon as one of them is; the others stay taken until it is released. */
+export class LockSet extends Grant {
+  /**
+   * Only the client creates sets.
+   * @param {Claim} claim
+   */
+  constructor(claim) {
+    super(claim);
+    /**
+     * The fencing token of each lock, by its name.
+     * @readonly
+     * @type {ReadonlyMap<string, bigint>}
+     */
+    this.tokens = new Map(Object.entries(claim.grant.fencingTokens).map(([name, token]) => [name, BigInt(token)]));
+  }
+}
+
+/** A key that exists until it is released or its session ends. Its signal also aborts if another write changes it. */
+export class BoundKey extends Grant {
+  /**
+   * Only the client creates bound keys.
+   * @param {Claim} claim
+   */
+  constructor(claim) {
+    super(claim);
+    /** @readonly */
+    this.key = claim.name;
+    /**
+     * The revision at which the key was stored.
+     * @readonly
+     */
+    this.revision = claim.token;
   }
 }

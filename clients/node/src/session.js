@@ -45,6 +45,8 @@ export class Session {
   #hasJobs = false;
   #hasJobControl = false;
   #hasGroups = false;
+  #hasLockSets = false;
+  #hasBoundKeys = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -83,6 +85,12 @@ export class Session {
     return this.opened && !this.#failure && this.#credit > 0;
   }
 
+  /** Returns the secret key, to which a put can bind its value. */
+  key() {
+    check(this.#key !== "0", "The sidecar is too old for boundTo. Upgrade it.", "UNIMPLEMENTED");
+    return this.#key;
+  }
+
   /** The reason why an answer is overdue. */
   delay() {
     if (!this.opened || this.#silentMs > 1000) return this.#sidecar.failure("timed out");
@@ -98,6 +106,10 @@ export class Session {
     check(this.#hasJobControl || !(timeLimit || retries), tooOld, "UNIMPLEMENTED");
     const lacksGroups = claim.target === "group" && !this.#hasGroups;
     check(!lacksGroups, "The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED");
+    const lacksSets = claim.target === "locks" && !this.#hasLockSets;
+    check(!lacksSets, "The sidecar is too old for sets of locks. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED");
+    const lacksKeys = claim.target === "key" && !this.#hasBoundKeys;
+    check(!lacksKeys, "The sidecar is too old for bind. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED");
     const jobControl = (claim.isJob && this.#hasJobControl) || undefined;
     const bearerToken = this.#sidecar.token();
     const leftMs = Math.max(0, claim.waitsUntil - performance.now());
@@ -197,6 +209,8 @@ export class Session {
       this.#hasJobs = opened.jobs ?? false;
       this.#hasJobControl = opened.jobControl ?? false;
       this.#hasGroups = opened.groups ?? false;
+      this.#hasLockSets = opened.lockSets ?? false;
+      this.#hasBoundKeys = opened.boundKeys ?? false;
       this.#key = opened.sessionId ?? "0";
       this.#listener.ready();
     } else if (pong) {
@@ -213,7 +227,7 @@ export class Session {
     } else if (stop && known?.place) {
       known.move();
     } else if (stop && known && !known.ended) {
-      const error = new SynodError(`The run must end: ${stop.message}.`, stop.reason);
+      const error = new SynodError(`The ${known.isJob ? "run" : "work"} must end: ${stop.message}.`, stop.reason);
       if (known.granted) this.#lose(known, error);
       else this.#listener.refused(known, error);
     } else if (warning) {

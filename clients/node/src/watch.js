@@ -4,14 +4,19 @@ import { RETRY_MS } from "./sidecar.js";
 
 /**
  * Yields the states that `read` finds in a stream, and opens the stream again after each temporary error. The timeout
- * applies only while no sidecar has ever answered, because the endpoint may be wrong.
+ * applies only while no sidecar has ever answered, because the endpoint may be wrong. A stream with a `position`
+ * continues at that revision, and so cannot outlast the end of its history.
  * @template T
  * @param {import("./sidecar.js").Sidecar} sidecar
  * @param {string} path
  * @param {(messages: AsyncIterable<any>) => AsyncIterable<T>} read
- * @param {{ signal: AbortSignal, onCurrent: (current: boolean) => void, log: (message: string) => void }} options
+ * @param {object} options
+ * @param {AbortSignal} options.signal
+ * @param {(current: boolean) => void} options.onCurrent
+ * @param {(message: string) => void} options.log
+ * @param {() => bigint} [options.position]
  */
-export async function* follow(sidecar, path, read, { signal, onCurrent, log }) {
+export async function* follow(sidecar, path, read, { signal, onCurrent, log, position }) {
   const deadline = performance.now() + sidecar.timeoutMs;
   const leftMs = () => (sidecar.reached ? Infinity : deadline - performance.now());
   let logged = false;
@@ -19,8 +24,9 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, log }) {
     /** @type {unknown} */
     let cause;
     let current = false;
+    const start = position ? `&start_revision=${position()}` : "";
     // The errors of `onCurrent` must not look like those of the stream.
-    const states = untilError(read(sidecar.stream(path, Math.max(1, leftMs()), signal)), (error) => {
+    const states = untilError(read(sidecar.stream(path + start, Math.max(1, leftMs()), signal)), (error) => {
       cause = error;
     });
     try {
@@ -36,7 +42,7 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, log }) {
     }
     if (signal.aborted) return;
     const error = sidecar.failure(cause);
-    const passing = isTemporary(error) || ["SLOW_CONSUMER", "REVISION_COMPACTED"].includes(error.reason);
+    const passing = isTemporary(error) || error.reason === "SLOW_CONSUMER" || (error.reason === "REVISION_COMPACTED" && !position);
     if (!passing || leftMs() <= 2 * RETRY_MS) throw error;
     if (sidecar.reached && !logged) {
       logged = true;

@@ -9,6 +9,7 @@ import "./work.js";
 import "./jobs.js";
 import "./groups.js";
 import "./watches.js";
+import "./values.js";
 
 test("a lock excludes others until its work ends", async () => {
   const first = await synod.withLock("a", {}, async (hold) => {

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from support import PATIENCE, break_lock, holders, queued, run, until
 
-from synod_client import Client, LockLost, LockTimeout, SynodError, Value, _client, current_hold, escape
+from synod_client import Client, LockLost, LockTimeout, SynodError, Value, _values, current_hold, escape
 
 
 def test_a_lock_excludes_others_until_its_block_ends(synod):
@@ -355,7 +355,7 @@ def test_the_decorator_refuses_work_that_would_run_after_the_call(synod):
 
 
 def test_keys_come_from_all_pages(synod, monkeypatch):
-    monkeypatch.setattr(_client, "_PAGE_KEYS", 2)
+    monkeypatch.setattr(_values, "_PAGE_KEYS", 2)
     for key in ("c/3", "c/1", "c/2", "d"):
         synod.put(key, "")
     assert synod.keys("c/") == ["c/1", "c/2", "c/3"]

@@ -3,26 +3,37 @@
 from ._arguments import escape
 from ._candidate import Candidate
 from ._client import Client
-from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, SynodError, Unavailable
+from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, RevisionCompacted, SynodError, Unavailable
 from ._group import Group, GroupView, Replica
-from ._hold import Fence, Hold, current_hold
+from ._hold import BoundKey, Fence, Hold, LockSet, current_hold
 from ._job import Run
 from ._membership import Shard
+from ._transaction import Change, CommitResult, Condition, Entry, Listing, Operation, Result
 from ._watch import Leader, Value
 
 __all__ = [
     "AccessDenied",
+    "BoundKey",
     "Candidate",
+    "Change",
     "Client",
+    "CommitResult",
+    "Condition",
+    "Entry",
     "Fence",
     "Group",
     "GroupView",
     "Hold",
     "InvalidArgument",
     "Leader",
+    "Listing",
     "LockLost",
+    "LockSet",
     "LockTimeout",
+    "Operation",
     "Replica",
+    "Result",
+    "RevisionCompacted",
     "Run",
     "Shard",
     "SynodError",

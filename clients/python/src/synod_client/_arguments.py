@@ -3,6 +3,7 @@
 import hashlib
 import math
 import re
+from collections.abc import Iterable
 from typing import NamedTuple
 
 from ._errors import InvalidArgument
@@ -11,6 +12,8 @@ from ._sidecar import Message, encode
 _NAME_BYTES_MAX = 256
 _CANDIDATE_BYTES_MAX = 4096
 _REPLICA_BYTES_MAX = 512
+_VALUE_BYTES_MAX = 1 << 20
+_LOCKS_MAX = 16
 SHARDS_MAX = 1024
 _SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
@@ -58,6 +61,29 @@ def lock_request(name: str, shared: bool, permits: int | None) -> Message:
         require(type(permits) is int and 1 <= permits <= 65536, f"permits is {permits!r}; allowed: 1 to 65536")
         request["permits"] = permits
     return request
+
+
+def lock_set_request(names: Iterable[str], shared: bool) -> Message:
+    """The sidecar decides the order. The names are sorted only so that equal sets share a queue in the client."""
+    require(not isinstance(names, str), f"the names are {names!r:.80}; use a list of names")
+    unique = sorted(set(map(checked_name, names)))
+    require(1 <= len(unique) <= _LOCKS_MAX, f"the set of locks has {len(unique)} names; allowed: 1 to 16")
+    return {"locks": {"names": unique}, "shared": bool(shared)}
+
+
+def key_request(key: str, value: bytes | str) -> Message:
+    return {"key": checked_name(key), "value": _encoded_value(value, _CANDIDATE_BYTES_MAX)}
+
+
+def stored_value(value: bytes | str) -> str:
+    """The HTTP port would refuse a much larger value with another reason."""
+    require(isinstance(value, str | bytes | bytearray | memoryview), f"the value is {value!r:.80}; use bytes or str")
+    return _encoded_value(value, _VALUE_BYTES_MAX)
+
+
+def checked_number(name: str, number: int, greatest: int = 2**63 - 1) -> int:
+    require(type(number) is int and 0 <= number <= greatest, f"{name} is {number!r:.80}; allowed: 0 to {greatest}")
+    return number
 
 
 def election_request(name: str, value: bytes | str) -> Message:

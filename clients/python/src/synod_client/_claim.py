@@ -18,7 +18,7 @@ entered: ContextVar[tuple[Claim, ...]] = ContextVar("synod_entered", default=())
 
 NOT_STARTED, LOST = "JOB_OUTCOME_NOT_STARTED", "JOB_OUTCOME_LOST"
 SUCCEEDED, FAILED = "JOB_OUTCOME_SUCCEEDED", "JOB_OUTCOME_FAILED"
-_KINDS = ("lock", "election", "job", "group", "shardOf")
+_KINDS = ("lock", "election", "job", "group", "shardOf", "locks", "key")
 
 
 class Block(NamedTuple):
@@ -53,6 +53,7 @@ class Claim:
         self.parts: set[Claim] = set()
         # Set by the session, which resets the first two when it has to ask again:
         self.id = self.token = 0
+        self.session_key = 0  # secret
         self.grant: Message = {}
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None

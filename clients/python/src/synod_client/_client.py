@@ -4,26 +4,32 @@ from __future__ import annotations
 
 import os
 import socket
-from collections.abc import AsyncGenerator, Awaitable, Callable, Generator
+from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterable
 from functools import partial
 
-from ._arguments import checked_name, checked_wait, election_request, group_request, job_request, lock_request, require
-from ._calls import Calls, call_began
+from ._arguments import (
+    checked_name,
+    checked_wait,
+    election_request,
+    group_request,
+    job_request,
+    lock_request,
+    lock_set_request,
+    require,
+)
 from ._candidate import Campaign, Candidate
 from ._claim import Claim
 from ._decorator import Function, decorate
-from ._errors import SynodError
 from ._group import Group
-from ._hold import Fence, Hold
+from ._hold import Hold, LockSet
 from ._job import Job, Run
 from ._session import Session
-from ._sidecar import Message, Sidecar, encode
-from ._watch import Leader, OnCurrent, Value, follow, leaders, states, states_async, to_leader, to_value, views
+from ._sidecar import Sidecar
+from ._values import ValueCalls
+from ._watch import Leader, OnCurrent, follow, leaders, states, states_async, to_leader
 
-_PAGE_KEYS = 1000
 
-
-class Client(Calls):
+class Client(ValueCalls):
     """A client of one sidecar. Threads, greenlets, event loops and forked children can all use the same one.
 
     It connects at its first use. `endpoint`, `namespace`, `token_file` and `identity` default to the variables
@@ -59,6 +65,14 @@ class Client(Calls):
         Shared holds exclude only exclusive ones. With `permits`, the lock is a semaphore for that many holders.
         """
         return Hold(self._session, Claim(name, lock_request(name, shared, permits), checked_wait(wait)))
+
+    def lock_all(self, names: Iterable[str], *, wait: float | None = None, shared: bool = False) -> LockSet:
+        """Like `lock()`, for 1 to 16 locks together. A wait that ends leaves none of them held.
+
+        Callers with overlapping sets never deadlock, in whatever order they name them. A repeated name counts once.
+        """
+        request = lock_set_request(names, shared)
+        return LockSet(self._session, Claim(",".join(request["locks"]["names"]), request, checked_wait(wait)))
 
     def locked(
         self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None
@@ -163,53 +177,6 @@ class Client(Calls):
         """Yields the leader of an election, or None: at once, and after each change, like `watch()`."""
         yield from states(follow(self._session(), self._path("observe", checked_name(name)), leaders), on_current)
 
-    def get(self, key: str) -> Value | None:
-        """Returns the value of a key, or None if the key does not exist."""
-        answer = self._call("ValueService/GetValue", {"key": key})
-        return to_value(answer["value"]) if answer["found"] else None
-
-    def keys(self, prefix: str = "") -> list[str]:
-        """Returns all keys under a prefix, sorted, as they were at one moment."""
-        began, token = call_began(), ""
-        keys: list[str] = []
-        while True:
-            request = {"range": {"prefix": prefix}, "keysOnly": True, "pageSize": _PAGE_KEYS, "pageToken": token}
-            try:
-                page = self._call("ValueService/ListValues", request, began=began)
-            except SynodError as error:
-                if error.reason != "REVISION_COMPACTED":
-                    raise
-                keys, token = [], ""
-                continue
-            keys += (each["key"] for each in page["values"])
-            if not (token := page["nextPageToken"]):
-                return keys
-
-    def put(
-        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
-    ) -> int:
-        """Stores a value and returns its revision.
-
-        With `if_revision`, the key must have this revision (0: it must not exist), or the reason of the error is
-        REVISION_MISMATCH. With `while_held`, the cluster checks the token of the hold, or the error is LockLost.
-        """
-        request = {"key": key, "value": encode(value), **_conditions(if_revision, while_held)}
-        return int(self._call("ValueService/PutValue", request, writes=True)["revision"])
-
-    def delete(self, key: str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None) -> bool:
-        """Deletes a key, under the same conditions as `put()`. Returns whether it existed."""
-        request = {"key": key, **_conditions(if_revision, while_held)}
-        return bool(self._call("ValueService/DeleteValue", request, writes=True)["deleted"])
-
-    def watch(self, prefix: str = "", *, on_current: OnCurrent = None) -> Generator[dict[str, Value], None, None]:
-        """Yields all values under a prefix: at once, and after each change, until the client is closed.
-
-        It outlasts any outage, and then continues with the current values, so it may skip states in between. The loop
-        calls `on_current` with True when it has handled current values, and with False when an outage begins or the
-        watch ends.
-        """
-        yield from states(follow(self._session(), self._path("watch", prefix), views), on_current)
-
     def close(self) -> None:
         """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
 
@@ -267,43 +234,8 @@ class Client(Calls):
         """Like `observe()`, for `async for`."""
         return states_async(follow(self._session(), self._path("observe", checked_name(name)), leaders), on_current)
 
-    async def get_async(self, key: str) -> Value | None:
-        """Like `get()`."""
-        return await self._in_thread(partial(self.get, key))
-
-    async def keys_async(self, prefix: str = "") -> list[str]:
-        """Like `keys()`."""
-        return await self._in_thread(partial(self.keys, prefix))
-
-    async def put_async(
-        self, key: str, value: bytes | str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
-    ) -> int:
-        """Like `put()`. If the task is cancelled, the write may still take effect."""
-        return await self._in_thread(partial(self.put, key, value, if_revision=if_revision, while_held=while_held))
-
-    async def delete_async(
-        self, key: str, *, if_revision: int | None = None, while_held: Hold | Fence | None = None
-    ) -> bool:
-        """Like `delete()`. If the task is cancelled, the write may still take effect."""
-        return await self._in_thread(partial(self.delete, key, if_revision=if_revision, while_held=while_held))
-
-    def watch_async(self, prefix: str = "", *, on_current: OnCurrent = None) -> AsyncGenerator[dict[str, Value], None]:
-        """Like `watch()`, for `async for`."""
-        return states_async(follow(self._session(), self._path("watch", prefix), views), on_current)
-
     def __enter__(self) -> Client:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.close()
-
-
-def _conditions(revision: int | None, hold: Hold | Fence | None) -> Message:
-    conditions: Message = {} if revision is None else {"ifModRevision": revision}
-    if isinstance(hold, Hold):
-        hold.ensure_held()
-        hold = hold.fence
-    if hold:
-        kind = "CLAIM_KIND_ELECTION" if hold.kind == "election" else "CLAIM_KIND_LOCK"
-        conditions["fences"] = [{"kind": kind, "name": hold.name, "fencingToken": hold.token}]
-    return conditions

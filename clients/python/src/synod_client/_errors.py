@@ -35,10 +35,15 @@ class InvalidArgument(SynodError, ValueError):
     """A name or another argument is not allowed."""
 
 
+class RevisionCompacted(SynodError):
+    """The cluster no longer has the history of this revision. Read the current values, and continue from there."""
+
+
 _KINDS: dict[str, type[SynodError]] = {
     "LOCK_WAIT_TIMEOUT": LockTimeout,
     "JOB_NOT_DUE": LockTimeout,
     "FENCING_TOKEN_STALE": LockLost,
+    "REVISION_COMPACTED": RevisionCompacted,
     "UNAVAILABLE": Unavailable,
     "DEADLINE_EXCEEDED": Unavailable,
     "UNAUTHENTICATED": AccessDenied,

@@ -10,11 +10,13 @@ import threading
 import weakref
 from collections.abc import Callable, Coroutine
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
 
 from ._claim import Block, Claim, entered
-from ._errors import LockLost, ProcessBound, SynodError, log
+from ._errors import InvalidArgument, LockLost, ProcessBound, SynodError, log
 from ._waiting import now
+
+Self = TypeVar("Self", bound="Hold")
 
 
 class Source(Protocol):
@@ -99,9 +101,7 @@ class Hold(ProcessBound):
     @property
     def token(self) -> int:
         """The fencing token. Send it with every write that the hold protects."""
-        if not self._claim.granted:
-            raise RuntimeError(f"{self._claim.name!r} was not acquired. Use `with`, `async with` or acquire().")
-        return self._claim.token
+        return self._granted().token
 
     @property
     def fence(self) -> Fence:
@@ -132,11 +132,11 @@ class Hold(ProcessBound):
                 raise LockLost(str(error), error.reason)
             raise LockLost(f"{self._claim.title} is not held. Use it only inside its block.", "LOCK_NOT_HELD")
 
-    def acquire(self) -> Hold:
+    def acquire(self: Self) -> Self:
         """Blocks until the hold is granted. Raises LockTimeout if its wait ends first."""
         return self._acquire(object())
 
-    async def acquire_async(self) -> Hold:
+    async def acquire_async(self: Self) -> Self:
         """Like `acquire()`. If the task is cancelled, it holds nothing."""
         return await self._acquire_async(object())
 
@@ -150,7 +150,7 @@ class Hold(ProcessBound):
         self._claim.released |= self._source is not None
         await self._claim.changes.wait_async(self._drop())
 
-    def __enter__(self) -> Hold:
+    def __enter__(self: Self) -> Self:
         return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
@@ -158,7 +158,7 @@ class Hold(ProcessBound):
         if error is None and self._claim.error:
             raise self._claim.error
 
-    async def __aenter__(self) -> Hold:
+    async def __aenter__(self: Self) -> Self:
         await self._acquire_async(self._block(asyncio.current_task()))
         self._task = asyncio.current_task()
         self._listener = partial(asyncio.get_running_loop().call_soon_threadsafe, self._cancel_task)
@@ -190,6 +190,11 @@ class Hold(ProcessBound):
     if not TYPE_CHECKING:
         __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
 
+    def _granted(self) -> Claim:
+        if not self._claim.granted:
+            raise RuntimeError(f"{self._claim.name!r} was not acquired. Use `with`, `async with` or acquire().")
+        return self._claim
+
     def _watch_guarantee(self) -> None:
         """Cancels the task in time even if the thread of the session is blocked, for example by a log handler."""
         if seconds := self._claim.check():
@@ -207,7 +212,7 @@ class Hold(ProcessBound):
         statement = self._statements.pop(thread, None)  # there is none with ExitStack
         return Block(thread, task, statement if statement and statement() else lambda: True)
 
-    def _acquire(self, attempt: object) -> Hold:
+    def _acquire(self: Self, attempt: object) -> Self:
         try:
             self._claim.changes.wait(self._ask(attempt))
             return self._outcome()
@@ -215,7 +220,7 @@ class Hold(ProcessBound):
             self._withdraw(attempt)
             raise
 
-    async def _acquire_async(self, attempt: object) -> Hold:
+    async def _acquire_async(self: Self, attempt: object) -> Self:
         try:
             await self._claim.changes.wait_async(self._ask(attempt))
             return self._outcome()
@@ -242,7 +247,7 @@ class Hold(ProcessBound):
         source.add(claim)
         return partial(source.until_decided, claim)
 
-    def _outcome(self) -> Hold:
+    def _outcome(self: Self) -> Self:
         claim = self._claim
         if claim.ended:  # a copy, because many waiters may have the same error
             raise copy.copy(claim.error) or SynodError(f"{claim.name!r} was released while waiting.", "CANCELLED")
@@ -267,6 +272,39 @@ class Hold(ProcessBound):
         return partial(self._source.until_freed, self._claim, now())
 
 
+class LockSet(Hold):
+    """The hold of several locks. It is lost as soon as one of them is; the others stay taken until it is released."""
+
+    @property
+    def token(self) -> int:
+        """Raises, because each lock has its own token."""
+        raise InvalidArgument("Each lock of a set has its own token. Use tokens[name] or fences.", "ARGUMENT_INVALID")
+
+    @property
+    def tokens(self) -> dict[str, int]:
+        """The fencing token of each lock, by its name."""
+        return {name: int(token) for name, token in self._granted().grant["fencingTokens"].items()}
+
+    @property
+    def fences(self) -> list[Fence]:
+        """The fences of all locks, for `while_held` in another process."""
+        return [Fence(name, token) for name, token in self.tokens.items()]
+
+
+class BoundKey(Hold):
+    """A key that exists until it is released or its session ends. `lost` is also set if another write changes it."""
+
+    @property
+    def token(self) -> int:
+        """Raises, because a key keeps nobody out."""
+        raise InvalidArgument("A bound key has no fencing token. Compare its revision instead.", "ARGUMENT_INVALID")
+
+    @property
+    def revision(self) -> int:
+        """The revision at which the key was stored."""
+        return self._granted().token
+
+
 def current_hold() -> Hold:
     """Returns the hold of the innermost block or `locked` function that the caller runs in."""
     for claim in reversed(entered.get()):
@@ -283,6 +321,7 @@ def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:
         and each.block.thread == block.thread
         and (each.block.task is block.task or not each.block.task or not block.task)
         and each.target == claim.target
+        and "key" not in (each.kind, claim.kind)
         and not (each.request.get("shared") and claim.request.get("shared"))
         and each.changes is not claim.changes  # the blocks of one candidate share its leadership
         and each.check()

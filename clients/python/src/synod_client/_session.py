@@ -321,6 +321,8 @@ class Session:
             stream.has_jobs = message["opened"].get("jobs", False)
             stream.has_job_control = message["opened"].get("jobControl", False)
             stream.has_groups = message["opened"].get("groups", False)
+            stream.has_lock_sets = message["opened"].get("lockSets", False)
+            stream.has_bound_keys = message["opened"].get("boundKeys", False)
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):
@@ -333,6 +335,7 @@ class Session:
                 self._outage = None
                 log.warning("The sidecar at %s is available again.", self.sidecar.endpoint)
         elif (granted := message.get("granted")) and (claim := stream.claims.get(int(granted["id"]))):
+            claim.session_key = stream.key
             claim.grant, claim.token = granted, int(granted["fencingToken"])
             self._changed.append(claim)
         elif (stop := message.get("stop")) and (claim := stream.claims.get(int(stop["id"]))):
@@ -340,7 +343,8 @@ class Session:
                 claim.moving = True
                 claim.changes.notify()
             else:
-                claim.end(SynodError(f"The run must end: {stop['message']}.", stop["reason"]))
+                subject = "run" if claim.is_job else "work"
+                claim.end(SynodError(f"The {subject} must end: {stop['message']}.", stop["reason"]))
             self._changed.append(claim)
         elif warning := message.get("warning"):
             log.warning("%s", warning["message"])

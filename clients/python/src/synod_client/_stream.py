@@ -23,6 +23,7 @@ class Stream:
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
         self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
+        self.has_lock_sets = self.has_bound_keys = False
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
         self.unanswered_pings = 0
         self.unsent = bytearray()
@@ -61,6 +62,10 @@ class Stream:
             raise SynodError(text, "UNIMPLEMENTED")
         if claim.kind == "group" and not self.has_groups:
             raise SynodError("The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED")
+        if claim.kind == "locks" and not self.has_lock_sets:
+            raise SynodError("The sidecar is too old for lock_all. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
+        if claim.kind == "key" and not self.has_bound_keys:
+            raise SynodError("The sidecar is too old for bind. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
 
     def ping(self) -> None:
         self.unanswered_pings += 1

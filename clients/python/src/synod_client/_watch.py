@@ -17,7 +17,7 @@ from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import now
 
 State = TypeVar("State")
-# Each step has one new state or none. So it ends soon, and a cancelled task does not leave a blocked thread behind.
+# Each step has the new states of one message, if any. So it ends soon, and a cancelled task leaves no blocked thread.
 Steps = Generator[list[State], None, None]
 # The same, with None as a step while the stream is broken.
 Progress = Generator[list[State] | None, None, None]
@@ -78,16 +78,26 @@ def leaders(messages: Iterator[Message]) -> Steps[Leader | None]:
         yield [leader] if state or leader != previous else []
 
 
-def follow(session: Session, path: str, read: Callable[[Iterator[Message]], Steps[State]]) -> Progress[State]:
-    """Connects again after each temporary error, until the client is closed."""
+def follow(
+    session: Session,
+    path: str,
+    read: Callable[[Iterator[Message]], Steps[State]],
+    position: Callable[[], int] | None = None,
+) -> Progress[State]:
+    """Connects again after each temporary error, until the client is closed.
+
+    A stream with a `position` continues at that revision, and so cannot outlast the end of its history.
+    """
+    passing = ("SLOW_CONSUMER",) if position else ("SLOW_CONSUMER", "REVISION_COMPACTED")
     deadline, reported = now() + session.sidecar.timeout, False
     while not session.closed:
         try:
-            for step in read(_messages(session, path, deadline)):
+            start = f"&start_revision={position()}" if position else ""
+            for step in read(_messages(session, path + start, deadline)):
                 reported = False
                 yield step
         except SynodError as error:
-            temporary = is_temporary(error) or error.reason in ("SLOW_CONSUMER", "REVISION_COMPACTED")
+            temporary = is_temporary(error) or error.reason in passing
             if not temporary or (not session.sidecar.reached and now() >= deadline):
                 raise
             if not reported:

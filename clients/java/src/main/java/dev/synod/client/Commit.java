@@ -2,9 +2,11 @@ package dev.synod.client;
 
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CommitRequest;
+import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * A transaction: conditions, operations to run if all conditions are true, and operations to run otherwise.
@@ -47,6 +49,15 @@ public final class Commit {
      */
     public Commit whileHeld(LockHandle lock) {
         return fence(ClaimKind.CLAIM_KIND_LOCK, lock.name(), lock.fencingToken());
+    }
+
+    /**
+     * Adds the check that all locks of this set are still held. Otherwise the transaction fails with
+     * FENCING_TOKEN_STALE.
+     */
+    public Commit whileHeld(LockSet locks) {
+        locks.names().forEach(name -> fence(ClaimKind.CLAIM_KIND_LOCK, name, locks.fencingToken(name)));
+        return this;
     }
 
     /**
@@ -106,6 +117,13 @@ public final class Commit {
 
     private CompletableFuture<CommitResult> sent() {
         CommitRequest fixed = made.setNamespace(coordination.client().namespace()).build();
+        CoordinationException tooLarge = RequestSize.refusal(fixed, Stream.concat(
+                fixed.getComparesList().stream().map(Compare::getValue),
+                Stream.concat(fixed.getSuccessList().stream(), fixed.getFailureList().stream())
+                        .map(operation -> operation.getPut().getValue())));
+        if (tooLarge != null) {
+            return CompletableFuture.failedFuture(tooLarge);
+        }
         return coordination
                 .changing(ValueServiceGrpc.getCommitMethod(),
                         (session, request) -> fixed.toBuilder().setSessionId(session).setRequest(request)

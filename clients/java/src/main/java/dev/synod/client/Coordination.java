@@ -11,6 +11,7 @@ import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,16 @@ public final class Coordination implements AutoCloseable {
      */
     public NamedLock lock(String name) {
         return new NamedLock(this, Names.checked("lock", name, client.namespace()));
+    }
+
+    /**
+     * Returns a set of locks, without acquiring them.
+     *
+     * @param names 1 to 16 different names, in any order; a repeated name counts once
+     * @throws CoordinationException ARGUMENT_INVALID if there are no names, or too many
+     */
+    public NamedLocks lockAll(Collection<String> names) {
+        return NamedLocks.of(this, names);
     }
 
     /**

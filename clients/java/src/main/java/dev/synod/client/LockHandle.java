@@ -134,10 +134,13 @@ public final class LockHandle implements AutoCloseable {
 
     /** As {@link #revoke}, but keeps the lock for as long as the handle is open. */
     void signal(String reason) {
+        signal(new Loss(Loss.Kind.RELEASED, reason));
+    }
+
+    void signal(Loss loss) {
         lock.lock();
         try {
             if (!closed && revoked == null) {
-                Loss loss = new Loss(Loss.Kind.RELEASED, reason);
                 revoked = loss;
                 tellLost(loss);
             }
@@ -153,8 +156,12 @@ public final class LockHandle implements AutoCloseable {
      */
     @Override
     public void close() {
+        awaitRelease(closing());
+    }
+
+    void awaitRelease(CompletableFuture<Void> release) {
         try {
-            closing().get(claim.client().callNanos(), TimeUnit.NANOSECONDS);
+            release.get(claim.client().callNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt(); // the release continues in the background
         } catch (TimeoutException | ExecutionException later) {
@@ -167,7 +174,7 @@ public final class LockHandle implements AutoCloseable {
         return claim.client().handedOut(closing().exceptionally(clientClosed -> null));
     }
 
-    private CompletableFuture<Void> closing() {
+    CompletableFuture<Void> closing() {
         lock.lock();
         try {
             if (closed) {
@@ -179,12 +186,16 @@ public final class LockHandle implements AutoCloseable {
             lock.unlock();
         }
         claim.client().link().track(released); // a closed client drops the task
-        if (revoked == null || queue.isCurrent()) {
-            release();
+        if (releasesAfterListeners()) {
+            queue.add(this::release);
         } else {
-            queue.add(this::release); // after the listeners
+            release();
         }
         return released;
+    }
+
+    boolean releasesAfterListeners() {
+        return revoked != null && !queue.isCurrent();
     }
 
     private void release() {

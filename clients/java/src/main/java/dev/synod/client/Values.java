@@ -12,11 +12,16 @@ import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads, writes and watches small values, such as configuration that all parts of an application share. A
@@ -28,6 +33,10 @@ import java.util.concurrent.CompletableFuture;
  * called on any thread.
  */
 public final class Values {
+    /** The range of the longest pause between two attempts of an update. */
+    private static final long PAUSE_NANOS_MIN = 10_000_000;
+    private static final long PAUSE_NANOS_MAX = 250_000_000;
+
     private final Coordination coordination;
 
     Values(Coordination coordination) {
@@ -90,6 +99,18 @@ public final class Values {
     }
 
     /**
+     * Returns the keys and values of a range in pages, all at one revision. The stream reads each page when
+     * it needs it, and fails with REVISION_COMPACTED if the history of that revision is gone by then.
+     *
+     * @param size the largest number of keys on a page, 1 to 1,000; 0 for as many as fit into about 1 MiB
+     */
+    public Stream<Listing> pages(KeyRange range, int size) {
+        ListValuesRequest request = ListValuesRequest.newBuilder()
+                .setNamespace(client().namespace()).setRange(range.proto()).setPageSize(size).build();
+        return pages(request).map(page -> new Listing(values(page), page.getRevision()));
+    }
+
+    /**
      * Sets the value of a key.
      *
      * @return the revision of the change
@@ -129,6 +150,36 @@ public final class Values {
                 return OptionalLong.empty();
             }
             throw refused;
+        }
+    }
+
+    /**
+     * Reads a key, and stores the result of {@code change} if nobody has changed the key meanwhile. Otherwise
+     * it starts again after a pause, so {@code change} may be called several times. It gets an empty value if
+     * the key does not exist. At most one result is stored.
+     *
+     * @return the stored value
+     * @throws CoordinationException REVISION_MISMATCH if others changed the key first for the whole timeout
+     *     of calls. After an error, nothing was stored unless it has
+     *     {@link CoordinationException#maybeApplied}
+     */
+    public Value update(String key, Function<Optional<Value>, Value> change) {
+        long began = client().time().nanos();
+        for (long pauseNanos = PAUSE_NANOS_MIN;; pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX)) {
+            Optional<KeyValue> current = get(key);
+            Value next = change.apply(current.map(KeyValue::value));
+            try {
+                long revision = current.map(KeyValue::modRevision).orElse(0L);
+                Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision)), true);
+                return next;
+            } catch (CoordinationException refused) {
+                if (refused.reason() != ErrorReason.ERROR_REASON_REVISION_MISMATCH || refused.maybeApplied()
+                        || client().time().nanos() - began >= client().callNanos()) {
+                    throw refused;
+                }
+            }
+            // An interrupt ends the pause, and then the next read.
+            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(pauseNanos));
         }
     }
 
@@ -212,18 +263,29 @@ public final class Values {
     }
 
     private Listing listed(KeyRange range, ReadLevel level, long revision, boolean keysOnly) {
-        List<KeyValue> values = new ArrayList<>();
         ListValuesRequest request = ListValuesRequest.newBuilder()
                 .setNamespace(client().namespace()).setRange(range.proto()).setAtRevision(revision)
                 .setKeysOnly(keysOnly).setRead(level.proto()).build();
-        ListValuesResponse page;
-        do {
-            page = Client.awaitBriefly(
-                    Attempts.read(client(), ValueServiceGrpc.getListValuesMethod(), request), false);
-            page.getValuesList().forEach(each -> values.add(KeyValue.of(each, client().own())));
-            request = request.toBuilder().setPageToken(page.getNextPageToken()).build();
-        } while (!page.getNextPageToken().isEmpty());
-        return new Listing(List.copyOf(values), page.getRevision());
+        List<ListValuesResponse> pages = pages(request).toList();
+        return new Listing(pages.stream().flatMap(page -> values(page).stream()).toList(),
+                pages.get(0).getRevision());
+    }
+
+    private Stream<ListValuesResponse> pages(ListValuesRequest request) {
+        return Stream.iterate(page(request, ""), Objects::nonNull, previous -> next(request, previous));
+    }
+
+    private @Nullable ListValuesResponse next(ListValuesRequest request, ListValuesResponse previous) {
+        return previous.getNextPageToken().isEmpty() ? null : page(request, previous.getNextPageToken());
+    }
+
+    private ListValuesResponse page(ListValuesRequest request, String token) {
+        return Client.awaitBriefly(Attempts.read(client(), ValueServiceGrpc.getListValuesMethod(),
+                request.toBuilder().setPageToken(token).build()), false);
+    }
+
+    private List<KeyValue> values(ListValuesResponse page) {
+        return page.getValuesList().stream().map(each -> KeyValue.of(each, client().own())).toList();
     }
 
     private CompletableFuture<PutValueResponse> stored(
@@ -233,6 +295,10 @@ public final class Values {
                 .setBoundSessionId(boundTo);
         ifModRevision.ifPresent(made::setIfModRevision);
         PutValueRequest fixed = made.build();
+        CoordinationException tooLarge = RequestSize.refusal(fixed, Stream.of(value.proto()));
+        if (tooLarge != null) {
+            return CompletableFuture.failedFuture(tooLarge);
+        }
         return coordination.changing(ValueServiceGrpc.getPutValueMethod(),
                 (session, request) -> fixed.toBuilder().setSessionId(session).setRequest(request).build());
     }

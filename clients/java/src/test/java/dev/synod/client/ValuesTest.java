@@ -137,6 +137,31 @@ class ValuesTest {
     }
 
     @Test
+    void anUpdateStartsAgainWithTheValueOfAnotherWriter() {
+        var found = dev.synod.coordination.v1.KeyValue.newBuilder().setModRevision(11)
+                .setValue(Value.of("other").proto());
+        sidecar.get.nextAnswer(GetValueResponse.getDefaultInstance())
+                .nextAnswer(GetValueResponse.newBuilder().setFound(true).setValue(found).build());
+        sidecar.put.nextFailure(ScriptedSidecar.error(Status.Code.ABORTED, "REVISION_MISMATCH", false, 11));
+
+        assertThat(coordination.values().update("k", old -> Value.of(old.orElse(Value.EMPTY).text() + "!")))
+                .isEqualTo(Value.of("other!"));
+        assertThat(sidecar.put.requests()).map(request -> request.getIfModRevision()).containsExactly(0L,
+                11L);
+    }
+
+    @Test
+    void anUpdateThatMayHaveBeenAppliedDoesNotStartAgain() {
+        sidecar.put.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0))
+                .nextFailure(ScriptedSidecar.error(Status.Code.ABORTED, "REVISION_MISMATCH", false, 11));
+
+        assertThatThrownBy(() -> coordination.values().update("k", old -> Value.EMPTY))
+                .isInstanceOfSatisfying(CoordinationException.class,
+                        failure -> assertThat(failure.maybeApplied()).isTrue());
+        assertThat(sidecar.get.requests()).hasSize(1);
+    }
+
+    @Test
     void putBoundBindsTheValueToTheSession() {
         coordination.values().putBound("k", Value.EMPTY);
 

@@ -9,13 +9,18 @@ import picocli.CommandLine.Option;
 
 /** Runs a command under a lock. */
 @Command(name = "run",
-        customSynopsis = "synodctl lock run [OPTION]... NAME -- COMMAND [ARGUMENT]...",
+        customSynopsis = "synodctl lock run [OPTION]... NAME[,NAME]... -- COMMAND [ARGUMENT]...",
         description = {"Run a command while holding a lock.",
             "",
             """
                     Waits for the lock, runs the command, and releases the lock when the command and all \
                     processes that it started have ended. The command finds the name of the lock in \
                     SYNOD_LOCK_NAME and the fencing token in SYNOD_FENCING_TOKEN.""",
+            "",
+            """
+                    Several names with commas between them are acquired together. Commands with overlapping \
+                    sets never deadlock, in whatever order they name them. Both variables then have a list \
+                    with commas, in the order of your names. The loss of any lock stops the command.""",
             "",
             """
                     If the lock cannot be renewed in time, the processes are asked to end (TERM), and \
@@ -33,6 +38,7 @@ import picocli.CommandLine.Option;
         footer = {"", "Examples:",
             "  synodctl lock run orders/42 -- ./migrate.sh",
             "  synodctl lock run orders/42 --wait 0s -- ./migrate.sh       # only if the lock is free",
+            "  synodctl lock run accounts/7,accounts/3 -- ./transfer.sh",
             "  synodctl lock run reports --shared -- ./read.sh",
             "  synodctl lock run downloads --permits 3 --wait 10m -- ./fetch.sh"})
 final class LockRun implements Callable<Integer> {

@@ -10,23 +10,29 @@ import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
+import dev.synod.client.FencingToken;
 import dev.synod.client.LockHandle;
 import dev.synod.client.LockMode;
+import dev.synod.client.LockSet;
 import dev.synod.client.LockTimeoutException;
 import dev.synod.client.NamedLock;
+import dev.synod.client.NamedLocks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Runs a command under a lock, for {@code lock run} and for the older form {@code lock NAME}. */
+/** Runs a command under its locks, for {@code lock run} and for the older form {@code lock NAME}. */
 final class UnderLock {
     static final Duration WITHOUT_LIMIT = Duration.ofDays(100_000);
 
@@ -38,7 +44,7 @@ final class UnderLock {
 
     // spotless:off
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME",
-            description = "The name of the lock.")
+            description = "The name of the lock, or up to 16 names with commas between them.")
     private String name = "";
 
     @Parameters(index = "1..*", arity = "0..*", paramLabel = "COMMAND",
@@ -74,12 +80,47 @@ final class UnderLock {
                     ? "--shared and --permits cannot be used together"
                     : "--permits is " + permits + "; allowed: 1 to 65536");
         }
+        List<String> names = names();
         try (ReleaseOnExit exit = new ReleaseOnExit(); Coordination coordination = client.connect(options)) {
+            Duration ttl = coordination.session().ttl();
+            if (names.size() > 1) {
+                NamedLocks locks = ClientOptions.checked(() -> coordination.lockAll(names));
+                try (LockSet set = acquired(shared ? locks.shared() : locks, patience)) {
+                    GuardedChild child =
+                            child(names.stream().map(set::fencingToken), ttl, set::guaranteedFor);
+                    set.onLost(loss -> child.checkGuarantee());
+                    return run(child, exit, "one of the locks", set::ensureHeld);
+                }
+            }
             NamedLock lock = ClientOptions.checked(() -> coordination.lock(name));
             lock = shared ? lock.mode(LockMode.SHARED) : permits > 0 ? lock.permits(permits) : lock;
             try (LockHandle handle = acquired(lock, patience)) {
-                return run(handle, coordination.session().ttl(), exit);
+                GuardedChild child = child(Stream.of(handle.fencingToken()), ttl, handle::guaranteedFor);
+                handle.onLost(loss -> child.checkGuarantee());
+                return run(child, exit, "the lock", handle::ensureHeld);
             }
+        }
+    }
+
+    private List<String> names() {
+        List<String> names = List.of(name.split(",", -1));
+        if (names.size() > 1 && permits > 0) {
+            throw new CommandException(ExitStatus.USAGE, "--permits cannot be used with several locks");
+        }
+        return names;
+    }
+
+    private LockSet acquired(NamedLocks locks, Duration patience) throws InterruptedException {
+        try {
+            return locks.acquire(patience);
+        } catch (LockTimeoutException e) {
+            if (e.getCause() instanceof CoordinationException unanswered) {
+                throw unanswered; // the locks may be free
+            }
+            throw new CommandException(ExitStatus.BUSY,
+                    "the locks %s could not be acquired within %s; synodctl lock list shows the holders"
+                            .formatted(name, Spans.rough(patience)),
+                    e);
         }
     }
 
@@ -104,19 +145,21 @@ final class UnderLock {
         }
     }
 
-    private int run(LockHandle handle, Duration ttl, ReleaseOnExit exit) throws InterruptedException {
-        GuardedChild child = new GuardedChild(command, Map.of(
+    private GuardedChild child(Stream<FencingToken> tokens, Duration ttl, Supplier<Duration> guaranteedFor) {
+        return new GuardedChild(command, Map.of(
                 "SYNOD_LOCK_NAME", name,
-                "SYNOD_FENCING_TOKEN", handle.fencingToken().toString()), ttl, handle::guaranteedFor,
-                Notices.of(spec));
-        handle.onLost(loss -> child.checkGuarantee());
+                "SYNOD_FENCING_TOKEN", tokens.map(FencingToken::toString).collect(Collectors.joining(","))),
+                ttl, guaranteedFor, Notices.of(spec));
+    }
+
+    private int run(GuardedChild child, ReleaseOnExit exit, String subject, Runnable ensureHeld)
+            throws InterruptedException {
         OptionalInt status = child.run(exit);
         if (status.isPresent()) {
             return status.getAsInt();
         }
         throw new CommandException(ExitStatus.LOST,
-                "the lock %s was lost, and the command was %s: %s".formatted(name,
-                        child.hasStarted() ? "stopped" : "not started",
-                        GuardedChild.whyEnded(handle::ensureHeld)));
+                "%s %s was lost, and the command was %s: %s".formatted(subject, name,
+                        child.hasStarted() ? "stopped" : "not started", GuardedChild.whyEnded(ensureHeld)));
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs commands under locks and leaderships, in the current and in the older form. */
 @Tag("whole")
@@ -93,6 +94,34 @@ final class LockRunTest {
         Files.createFile(over);
         assertThat(holder.get(60, TimeUnit.SECONDS).status()).isZero();
         assertThat(next.get(60, TimeUnit.SECONDS).status()).isZero();
+    }
+
+    @Test
+    void aCommandRunsUnderSeveralLocksUntilOneIsLost() throws Exception {
+        Path held = folder.resolve("both");
+        Path tokens = folder.resolve("tokens");
+        CompletableFuture<Run> holder = started(() -> run("lock run to,from --", "sh", "-c",
+                "echo $SYNOD_LOCK_NAME,$SYNOD_FENCING_TOKEN >%s; %s".formatted(tokens,
+                        until(held, folder.resolve("never")))));
+        await().atMost(60, TimeUnit.SECONDS).until(() -> Files.exists(held));
+        String[] words = Files.readString(tokens).strip().split(",", -1);
+        assertThat(words).hasSize(4).startsWith("to", "from");
+        assertThat(Long.parseLong(words[2])).isGreaterThan(Long.parseLong(words[3]));
+        assertThat(run("lock run to,free --wait 0s -- true").status()).isEqualTo(75);
+        assertThat(run("lock run free --wait 0s -- true").status()).isZero();
+
+        assertThat(run("lock break to --reason test").status()).isZero();
+        Run lost = holder.get(60, TimeUnit.SECONDS);
+        assertThat(lost.status()).isEqualTo(76);
+        assertThat(lost.err()).contains("one of the locks to,from was lost");
+        assertThat(run("lock run from,to --wait 0s -- true").status()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,", "a,b --permits 2", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q"})
+    void anInvalidSetOfLocksIsAnErrorOfUsage(String arguments) {
+        Run run = run("lock run " + arguments + " -- true");
+        assertThat(run.status()).as(run.err()).isEqualTo(64);
     }
 
     @Test

@@ -1,0 +1,170 @@
+"""The parts of a transaction, and what reads return."""
+
+from __future__ import annotations
+
+from base64 import b64decode
+from dataclasses import dataclass, field
+from typing import Literal, NamedTuple
+
+from ._arguments import checked_number, require, stored_value
+from ._hold import Hold
+from ._sidecar import Message
+
+Relation = Literal["==", "!=", "<", ">"]
+_RELATIONS = {"==": "RELATION_EQUAL", "!=": "RELATION_NOT_EQUAL", "<": "RELATION_LESS", ">": "RELATION_GREATER"}
+
+
+class Entry(NamedTuple):
+    """A key with its bytes, which were written at `revision`. `version` counts the puts since `create_revision`."""
+
+    key: str
+    data: bytes
+    revision: int
+    create_revision: int
+    version: int
+    bound: bool
+
+
+class Listing(NamedTuple):
+    """Entries, sorted by key, as they were at one revision."""
+
+    entries: list[Entry]
+    revision: int
+
+
+class Change(NamedTuple):
+    """A put, or a deletion if `entry` is None. All changes of a transaction have the same revision."""
+
+    key: str
+    revision: int
+    entry: Entry | None
+
+
+@dataclass(frozen=True)
+class Result:
+    """The result of one operation. It has `count` deleted or found keys. `more` says that `entries` lacks some."""
+
+    entries: list[Entry]
+    count: int
+    more: bool
+
+
+@dataclass(frozen=True)
+class CommitResult:
+    """The result of a transaction, with one of `results` for each operation that ran. It is true if it `succeeded`."""
+
+    succeeded: bool
+    results: list[Result]
+    revision: int
+
+    def __bool__(self) -> bool:
+        return self.succeeded
+
+
+@dataclass(frozen=True)
+class Condition:
+    """A condition of a transaction. A key that does not exist has no value, and 0 as its revisions and version."""
+
+    _message: Message
+
+    @staticmethod
+    def revision(key: str, relation: Relation, revision: int) -> Condition:
+        """Compares the revision that last changed the key."""
+        return _compare(key, relation, modRevision=checked_number("the revision", revision))
+
+    @staticmethod
+    def create_revision(key: str, relation: Relation, revision: int) -> Condition:
+        """Compares the revision that created the key."""
+        return _compare(key, relation, createRevision=checked_number("the revision", revision))
+
+    @staticmethod
+    def version(key: str, relation: Relation, version: int) -> Condition:
+        """Compares the number of puts since the key was created."""
+        return _compare(key, relation, version=checked_number("the version", version))
+
+    @staticmethod
+    def value(key: str, relation: Relation, value: bytes | str) -> Condition:
+        """Compares the value byte by byte. The condition is false if the key does not exist."""
+        return _compare(key, relation, value=stored_value(value))
+
+    @staticmethod
+    def exists(key: str) -> Condition:
+        """Requires that the key exists."""
+        return Condition({"key": key, "exists": True})
+
+    @staticmethod
+    def missing(key: str) -> Condition:
+        """Requires that the key does not exist."""
+        return Condition({"key": key, "exists": False})
+
+
+@dataclass(frozen=True)
+class Operation:
+    """An operation of a transaction. It sees the changes of the operations before it."""
+
+    _message: Message = field(repr=False)  # it may have the secret key of a session
+
+    @staticmethod
+    def put(key: str, value: bytes | str, *, bound_to: Hold | None = None) -> Operation:
+        """Sets a value. With `bound_to`, the key is deleted when the session of that hold ends."""
+        put = {"key": key, "value": stored_value(value)}
+        if bound_to:
+            bound_to.ensure_held()
+            session_key = (bound_to._claim.whole or bound_to._claim).session_key
+            require(session_key != 0, "The sidecar is too old for bound_to. Upgrade it.", "UNIMPLEMENTED")
+            put["boundSessionId"] = str(session_key)
+        return Operation({"put": put})
+
+    @staticmethod
+    def delete(key: str) -> Operation:
+        """Deletes a key."""
+        return Operation({"delete": {"range": {"key": _text(key)}}})
+
+    @staticmethod
+    def delete_prefix(prefix: str) -> Operation:
+        """Deletes all keys with a prefix."""
+        return Operation({"delete": {"range": {"prefix": _text(prefix)}}})
+
+    @staticmethod
+    def get(key: str) -> Operation:
+        """Reads a key."""
+        return Operation({"read": {"range": {"key": _text(key)}}})
+
+    @staticmethod
+    def list(prefix: str, *, limit: int = 0) -> Operation:
+        """Reads at most `limit` keys with a prefix. All reads of a transaction return about 1 MiB together."""
+        limit = checked_number("limit", limit, 2**31 - 1)
+        return Operation({"read": {"range": {"prefix": _text(prefix)}, "limit": limit}})
+
+
+def _text(name: str) -> str:
+    """None would leave the range out, which then means all keys."""
+    require(isinstance(name, str), f"the key or prefix is {name!r:.80}; use a string", "NAME_INVALID")
+    return name
+
+
+def _compare(key: str, relation: Relation, **given: object) -> Condition:
+    require(relation in _RELATIONS, f"the relation is {relation!r:.80}; allowed: ==, !=, < and >")
+    return Condition({"key": key, "relation": _RELATIONS[relation], **given})
+
+
+def to_entry(stored: Message) -> Entry:
+    revision, created, version = (int(stored[each]) for each in ("modRevision", "createRevision", "version"))
+    bound = int(stored["boundSessionId"]) != 0
+    return Entry(stored["key"], b64decode(stored["value"]), revision, created, version, bound)
+
+
+def to_change(event: Message) -> Change:
+    if "put" in event:
+        entry = to_entry(event["put"])
+        return Change(entry.key, entry.revision, entry)
+    return Change(event["deletion"]["key"], int(event["deletion"]["revision"]), None)
+
+
+def to_commit_result(answer: Message) -> CommitResult:
+    return CommitResult(answer["succeeded"], [_to_result(each) for each in answer["results"]], int(answer["revision"]))
+
+
+def _to_result(result: Message) -> Result:
+    found = result.get("found") or result.get("deleted") or {}
+    return Result([to_entry(each) for each in found.get("values", ())], found.get("count", 0), found.get("more", False))

@@ -1,0 +1,75 @@
+"""What only the Python client does with values and sets of locks. tests/clients/value-cases.txt has the rest."""
+
+import asyncio
+
+import pytest
+from support import PATIENCE, Script, break_lock, holders, until
+
+from synod_client import Client, InvalidArgument, LockLost, Operation, SynodError
+
+
+def test_an_older_sidecar_gives_a_clear_error():
+    with Script().client as client:
+        for hold in (client.lock_all(["a", "b"]), client.bind("k")):
+            with pytest.raises(SynodError, match=r"too old .* 0\.9\.0"):
+                hold.acquire()
+
+
+def test_mistakes_that_would_change_other_keys_are_refused(synod):
+    synod.put("k", "1")
+    for mistake in (lambda: synod.lock_all("ab"), lambda: synod.delete_prefix(None), lambda: Operation.delete(None)):
+        with pytest.raises(InvalidArgument):
+            mistake()
+    with pytest.raises(InvalidArgument):
+        synod.update("k", lambda old: None)
+    assert synod.get("k").data == b"1"
+
+
+def test_a_set_and_a_bound_key_have_no_single_token(synod):
+    with synod.lock_all({"a", "b"}) as locks, synod.bind("k") as key:
+        assert synod.get("k").revision == key.revision
+        for mistake in (lambda: locks.token, lambda: synod.put("other", "", while_held=key)):
+            with pytest.raises(InvalidArgument):
+                mistake()
+
+
+def test_the_loss_of_one_lock_cancels_the_task_of_a_set(synod):
+    async def main():
+        async with synod.lock_all(["a", "b"]):
+            await asyncio.to_thread(break_lock, synod, "b")
+            await asyncio.sleep(PATIENCE)
+
+    with pytest.raises(LockLost, match="the lock b was lost"):
+        asyncio.run(main())
+    assert holders(synod, "a") == 0
+
+
+def test_binding_a_key_again_changes_it_without_a_gap(synod):
+    first = synod.bind("k", "1").acquire()
+    with synod.bind("k", "2"):
+        first.release()
+        [entry] = synod.list_values().entries
+        assert (entry.data, entry.version) == (b"2", 2)
+
+
+def test_an_update_gives_up_after_the_timeout(synod, monkeypatch):
+    def overtaken(old):
+        synod.put("k", "other")
+        return "mine"
+
+    clock = iter((0, 1, 3600))
+    monkeypatch.setattr("synod_client._values.now", lambda: next(clock))
+    with Client() as client, pytest.raises(SynodError) as raised:
+        client.update("k", overtaken)
+    assert (raised.value.reason, raised.value.maybe_applied) == ("REVISION_MISMATCH", False)
+    assert synod.list_values().entries[0].version == 2
+
+
+def test_a_run_and_the_block_of_a_candidate_fence_and_bind(synod):
+    def write(hold):
+        assert synod.commit(then=[Operation.put(str(hold.token), "", bound_to=hold)], while_held=hold)
+
+    with synod.candidate("e") as candidate, candidate.leading() as hold:
+        write(hold)
+    until(lambda: synod.run_due("j", "@every 2s", write))
+    assert [entry.bound for entry in synod.list_values().entries if entry.key.isdecimal()] == [True, True]
