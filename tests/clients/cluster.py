@@ -229,6 +229,7 @@ class Proxy:
 
     def __init__(self, sidecar):
         self.requests, self.answers = asyncio.Event(), asyncio.Event()
+        self.answered = bytearray()  # the last bytes from the sidecar
         self._servers, self._writers = [], []
         # A second socket keeps each port reserved while the proxy refuses connections.
         self._reserved = {address: socket.socket() for address in (sidecar.grpc, sidecar.http)}
@@ -252,7 +253,8 @@ class Proxy:
                     from_sidecar, to_sidecar = await asyncio.open_connection(*target.split(":"))
                     self._writers.append(to_sidecar)
                     await asyncio.gather(
-                        _copy(reader, to_sidecar, self.requests), _copy(from_sidecar, writer, self.answers)
+                        _copy(reader, to_sidecar, self.requests, bytearray()),
+                        _copy(from_sidecar, writer, self.answers, self.answered),
                     )
                 writer.close()
 
@@ -273,10 +275,11 @@ class Proxy:
         self.flow()
 
 
-async def _copy(reader, writer, flowing):
+async def _copy(reader, writer, flowing, last):
     with suppress(OSError):
         while (data := await reader.read(65536)) and await flowing.wait() and not writer.is_closing():
             writer.write(data)
+            last[:] = (last + data)[-65536:]
             await writer.drain()
     await flowing.wait()
     writer.close()

@@ -12,6 +12,8 @@ import example
 import jobs
 import restarts
 import scenarios
+import values
+from bank import Bank
 from cluster import Cluster, Failure, require, start
 from contest import Contest, Round
 from driver import Driver
@@ -19,6 +21,7 @@ from groups import Groups
 from schedule import Schedule
 
 TEST_SECONDS_MAX = 600
+CASES_AT_ONCE = 30
 LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
 
 
@@ -85,6 +88,24 @@ class Run:
     async def groups(self) -> None:
         groups = Groups(self.cluster, self.work, self.logs)
         await self.report("no shard has two owners, and the shares become even again", groups.run())
+
+    async def values(self) -> None:
+        await asyncio.gather(*(driver.start() for driver in self.holders))
+        forms = [(driver.language, driver, "value") for driver in self.holders]
+        forms += [("asyncio", driver, "value-async") for driver in self.holders if driver.language == "python"]
+        turns = asyncio.Semaphore(CASES_AT_ONCE)
+
+        async def in_turn(name, steps, place, form, driver, verb):
+            async with turns:
+                case = values.Case(self.cluster, driver, verb, self.cluster.places[place])
+                await self.report(f"{form} at {place}: {name}", case.run(steps))
+
+        for cases in values.rounds():
+            await asyncio.gather(
+                *(in_turn(*case, place, *form) for case in cases for place in self.cluster.places for form in forms)
+            )
+        bank = Bank(self.cluster, self.holders, 10 if self.options.full else 1)
+        await self.report("transfers keep the sum, nobody deadlocks, and the counter is exact", bank.run())
 
     async def restarts(self) -> None:
         turns = asyncio.Semaphore(os.cpu_count())

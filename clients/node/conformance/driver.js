@@ -2,6 +2,7 @@
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, escape, LockTimeout, SynodError } from "@synod/client";
+import { grants, valueCommands } from "./values.js";
 
 const clients = new Map();
 const holds = new Set();
@@ -22,6 +23,7 @@ async function keep(id, acquire) {
   hold = await acquire(cancel.signal);
   if (cancel.signal.aborted) return hold.release();
   holds.add(hold);
+  grants.set(id, hold);
   emit(id, "granted", { token: Number(hold.token) });
   const lost = () => emit(id, "lost", { reason: hold.signal.reason.reason });
   if (hold.signal.aborted) lost();
@@ -65,6 +67,7 @@ async function runBlock(id, enter, cancel, cancelled) {
 const times = (count, call) => Promise.all(Array.from({ length: Number(count) }, call));
 
 const commands = {
+  ...valueCommands(clients, emit),
   connect(id, _, endpoint, namespace, ttlMs, file) {
     const tokenFile = file === "-" ? undefined : file;
     clients.set(id, new Client({ endpoint, namespace, ttlMs: Number(ttlMs), tokenFile, identity: id }));
@@ -109,6 +112,7 @@ const commands = {
   group: (id, client, name, shards) =>
     clients.get(client).group(name, { shards: Number(shards) }).run(async (shard) => {
       const fields = () => ({ shard: shard.number, token: Number(shard.token), micros: micros() });
+      grants.set(id, shard);
       emit(id, "granted", fields());
       while (!shard.signal.aborted) {
         const step = fields();
@@ -168,6 +172,6 @@ createInterface(process.stdin)
       await commands[verb](id, ...words);
     } catch (error) {
       const kind = error instanceof LockTimeout ? "timeout" : error instanceof SynodError ? "error" : "other";
-      emit(id, "failed", { kind, reason: error.reason ?? "", message: error.message });
+      emit(id, "failed", { kind, reason: error.reason ?? "", message: error.message, maybe: error.maybeApplied ?? false });
     }
   });

@@ -13,11 +13,14 @@ import warnings
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
+from functools import partial
 from unittest.mock import patch
 
 # fork() below runs the hooks of the client, or leaves them out as a fork in C does. After a real one, the interpreter
 # itself can hang if a thread of this busy process was waiting for the GIL. The program for uWSGI has real ones.
 with patch("os.register_at_fork") as fork_hooks:
+    import values
+
     from synod_client import Candidate, Client, Group, Hold, LockLost, LockTimeout, Run, Shard, SynodError, escape
 
 clients, holds, blocks, tasks = {}, {}, {}, {}
@@ -33,7 +36,8 @@ def emit(id, event, **fields):
 
 def fail(id, error):
     kind = "timeout" if isinstance(error, LockTimeout) else "error" if isinstance(error, SynodError) else "other"
-    emit(id, "failed", kind=kind, reason=getattr(error, "reason", ""), message=str(error))
+    maybe = getattr(error, "maybe_applied", False)
+    emit(id, "failed", kind=kind, reason=getattr(error, "reason", ""), message=str(error), maybe=maybe)
 
 
 def in_thread(id, work):
@@ -49,6 +53,7 @@ def in_thread(id, work):
 async def keep(id, hold):
     try:
         async with hold:
+            values.grants[id] = hold
             emit(id, "granted", token=hold.token)
             while (before := micros()) and hold.held:
                 emit(id, "held", micros=before)
@@ -139,6 +144,7 @@ def tick(id: str, run: Run) -> None:
 
 def consume(id: str, shard: Shard) -> None:
     fields = {"shard": shard.number, "token": shard.token}
+    values.grants[id] = shard
     emit(id, "granted", **fields)
     while not shard.lost.is_set():
         if (before := micros()) and shard.held:
@@ -158,6 +164,13 @@ async def report(id: str, work: Awaitable[object]) -> None:
     try:
         await work
         emit(id, "done")
+    except Exception as error:
+        fail(id, error)
+
+
+async def answer(id: str, text: Awaitable[str]) -> None:
+    try:
+        emit(id, "done", text=await text)
     except Exception as error:
         fail(id, error)
 
@@ -293,6 +306,18 @@ def obey(verb, id, *words):
             tasks[id] = asyncio.create_task(crowd(id, clients[client], name, int(count)))
         case "puts", (client, key, count):
             tasks[id] = asyncio.create_task(at_once(id, int(count), lambda: clients[client].put_async(key, "v")))
+        case "value" | "value-async", (client, *call):
+            tasks[id] = asyncio.create_task(answer(id, values.value(clients[client], verb != "value", *call)))
+        case "locks", (client, names, wait_ms, mode):
+            wait = None if wait_ms == "-1" else int(wait_ms) / 1000
+            names, shared = names.split(",") if names != "-" else [], mode == "shared"
+            in_thread(id, values.keep(id, partial(clients[client].lock_all, names, wait=wait, shared=shared), emit))
+        case "bind", (client, key, data):
+            in_thread(id, values.keep(id, partial(clients[client].bind, key, values.text(data)), emit))
+        case "update", (client, key):
+            in_thread(id, values.update(id, clients[client], key, emit))
+        case "end", ():
+            threading.Thread(target=values.ends[id], daemon=True).start()
         case "escape", (text,):
             emit(id, "done", name=escape(bytes.fromhex(text).decode()))
         case "share", (client, name, count):

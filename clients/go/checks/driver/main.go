@@ -47,7 +47,8 @@ func report(id string, err error, more fields) {
 	case errors.Is(err, synod.ErrLockTimeout):
 		emit("failed", id, fields{"kind": "timeout", "reason": "LOCK_WAIT_TIMEOUT", "message": err.Error()})
 	case errors.As(err, &failure):
-		emit("failed", id, fields{"kind": "error", "reason": failure.Reason, "message": err.Error()})
+		emit("failed", id, fields{"kind": "error", "reason": failure.Reason, "message": err.Error(),
+			"maybe": failure.MaybeApplied})
 	default:
 		emit("failed", id, fields{"kind": "other", "reason": "", "message": err.Error()})
 	}
@@ -78,6 +79,7 @@ func hold(ctx context.Context, c *synod.Client, words []string) {
 		return
 	}
 	defer h.Release()
+	grants.Store(id, h)
 	emit("granted", id, fields{"token": h.Token()})
 	context.AfterFunc(h.Context(), func() {
 		if cause := context.Cause(h.Context()); errors.Is(cause, synod.ErrLockLost) {
@@ -183,6 +185,7 @@ func job(c *synod.Client, id, name string) {
 func consume(g *synod.Group, id string) {
 	report(id, g.Run(context.Background(), func(ctx context.Context, s *synod.Shard) error {
 		stamped := func() fields { return fields{"shard": s.Number(), "token": s.Token(), "micros": micros()} }
+		grants.Store(id, s.Hold)
 		emit("granted", id, stamped())
 		for ctx.Err() == nil {
 			if step := stamped(); s.Held() {
@@ -309,7 +312,11 @@ func main() {
 		case "escape":
 			text, err := hex.DecodeString(words[2])
 			report(id, err, fields{"name": synod.Escape(string(text))})
-		case "release":
+		case "value", "locks", "bind", "update":
+			ctx, cancel := context.WithCancel(context.Background())
+			releases[id] = cancel
+			go obeyForValues(ctx, c, words)
+		case "release", "end":
 			go releases[id]()
 		case "put":
 			go func() {

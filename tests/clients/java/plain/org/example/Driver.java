@@ -97,6 +97,8 @@ public final class Driver {
                 }
                 case "escape" -> print("done", ",\"name\":" + quoted(Names.escape(text(words[2]))));
                 case "release" -> release();
+                case "value", "locks", "bind", "update" -> new ValueCommands(this, words, client()).run();
+                case "end" -> ValueCommands.end(id).complete(null);
                 case "put" -> {
                     client().values().put(words[3], Value.of(words[4]));
                     print("done", "");
@@ -147,10 +149,11 @@ public final class Driver {
                 ? lock.tryAcquire()
                 : Optional.of(waitMillis < 0 ? lock.acquire() : lock.acquire(Duration.ofMillis(waitMillis)));
         if (granted.isEmpty()) {
-            failed("timeout", "", "another owner has the lock");
+            failed("timeout", "", "another owner has the lock", false);
             return;
         }
         try (LockHandle handle = granted.get()) {
+            ValueCommands.FENCES.put(id, commit -> commit.whileHeld(handle));
             print("granted", ",\"token\":" + handle.fencingToken());
             handle.onLost(this::lost);
             check(handle::isHeld);
@@ -176,6 +179,7 @@ public final class Driver {
         };
         try (Candidacy candidacy = client().election(words[3]).candidate(id).start(listener)) {
             Leadership leadership = candidacy.await(Duration.ofDays(1)).orElseThrow();
+            ValueCommands.FENCES.put(id, commit -> commit.whileHeld(leadership));
             print("granted", ",\"token\":" + leadership.fencingToken());
             check(leadership::isHeld);
         }
@@ -209,6 +213,7 @@ public final class Driver {
 
     private void consume(Shard shard) {
         String fields = ",\"shard\":" + shard.number() + ",\"token\":" + shard.fencingToken();
+        ValueCommands.FENCES.put(id, commit -> commit.whileHeld(shard));
         print("granted", fields);
         do {
             long before = micros();
@@ -335,12 +340,13 @@ public final class Driver {
                 ? known.reason().name().replace("ERROR_REASON_", "")
                 : failure instanceof IllegalArgumentException ? "NAME_INVALID" : "";
         failed(failure instanceof LockTimeoutException ? "timeout" : reason.isEmpty() ? "other" : "error",
-                reason, String.valueOf(failure.getMessage()));
+                reason, String.valueOf(failure.getMessage()),
+                failure instanceof CoordinationException known && known.maybeApplied());
     }
 
-    private void failed(String kind, String reason, String message) {
-        print("failed",
-                ",\"kind\":\"%s\",\"reason\":\"%s\",\"message\":%s".formatted(kind, reason, quoted(message)));
+    void failed(String kind, String reason, String message, boolean maybeApplied) {
+        print("failed", ",\"kind\":\"%s\",\"reason\":\"%s\",\"message\":%s,\"maybe\":%s"
+                .formatted(kind, reason, quoted(message), maybeApplied));
     }
 
     void print(String event, String fields) {

@@ -1,0 +1,101 @@
+// The commands of the driver for values and sets of locks (tests/clients/README.md).
+export const grants = new Map();
+const ends = new Map();
+
+const text = (word) => (word.startsWith("*") ? "x".repeat(word.slice(1)) : word === "-" ? "" : word);
+const camel = (word) => word.replace(/-(.)/, (_, letter) => letter.toUpperCase());
+const increment = (data) => `${Number(data ?? 0) + 1}`;
+const show = ({ key, data, revision, createRevision, version, bound }) =>
+  `${key}=${data}@${revision}/${createRevision}/${version}${bound ? "/bound" : ""}`;
+const showListing = ({ entries, revision }) => `[${entries.map(show)}]@${revision}`;
+const showChange = ({ key, revision, entry }) => (entry ? show(entry) : `${key}@${revision}`);
+
+function fence(word) {
+  const [name, token] = word.split("@");
+  return token ? { name, token: BigInt(token) } : grants.get(word);
+}
+
+function condition(kind, key, is, given) {
+  if (kind === "exists" || kind === "missing") return { key, exists: kind === "exists" };
+  return { key, is, [camel(kind)]: kind === "value" ? text(given) : BigInt(given) };
+}
+
+function operation(held, kind, key, given) {
+  if (kind === "put" || kind === "bind") return { put: key, value: text(given), boundTo: kind === "bind" ? held : undefined };
+  return kind === "list" ? { list: text(key), limit: Number(given) } : { [camel(kind)]: text(key) };
+}
+
+async function first(count, items) {
+  const taken = [];
+  for await (const item of items) if (taken.push(item) === count) break;
+  return taken;
+}
+
+const calls = {
+  async get(client, key, at) {
+    const found = await client.get(text(key), { atRevision: BigInt(at) });
+    return found ? `${found.data}@${found.revision}` : "none";
+  },
+  put: (client, key, data, revision) =>
+    client.put(text(key), text(data), { ifRevision: revision === "-" ? undefined : BigInt(revision) }),
+  deletePrefix: (client, prefix) => client.deletePrefix(text(prefix)),
+  list: async (client, prefix, at) => showListing(await client.list(text(prefix), { atRevision: BigInt(at) })),
+  pages: async (client, prefix, size) =>
+    (await first(Infinity, client.pages(text(prefix), { size: Number(size) }))).map(showListing).join(" "),
+  changes: async (client, prefix, start, count) =>
+    (await first(Number(count), client.changes(text(prefix), { fromRevision: BigInt(start) }))).map(showChange).join(" "),
+  increment: async (client, key) => (await client.update(text(key), increment)).data,
+  async commit(client, held, ...items) {
+    const transaction = { when: [], then: [], otherwise: [], whileHeld: fence(held) };
+    for (const [part, ...fields] of items.map((item) => item.split(":"))) {
+      transaction[part].push(part === "when" ? condition(...fields) : operation(transaction.whileHeld, ...fields));
+    }
+    const { succeeded, revision, results } = await client.commit(transaction);
+    const shown = results.map(({ count, more, entries }) => `${count}${more ? "+" : ""}[${entries.map(show)}]`);
+    return [`${succeeded}@${revision}`, ...shown].join(" ");
+  },
+};
+
+export function valueCommands(clients, emit) {
+  function untilEnd(id) {
+    const cancel = new AbortController();
+    ends.set(id, cancel);
+    return { signal: cancel.signal, ended: new Promise((resolve) => cancel.signal.addEventListener("abort", resolve)) };
+  }
+
+  function keep(id, grant, ended) {
+    grants.set(id, grant);
+    const tokens = Object.fromEntries([...(grant.tokens ?? [])].map(([name, token]) => [name, Number(token)]));
+    emit(id, "granted", { tokens });
+    grant.signal.addEventListener("abort", () => emit(id, "lost"));
+    return ended;
+  }
+
+  return {
+    async value(id, client, verb, ...words) {
+      emit(id, "done", { text: `${await calls[camel(verb)](clients.get(client), ...words)}` });
+    },
+    async locks(id, client, names, ms, mode) {
+      const { signal, ended } = untilEnd(id);
+      const options = { signal, waitMs: ms === "-1" ? Infinity : Number(ms), shared: mode === "shared" };
+      await clients.get(client).withLocks(names === "-" ? [] : names.split(","), options, (set) => keep(id, set, ended));
+      emit(id, "done");
+    },
+    async bind(id, client, key, data) {
+      const { signal, ended } = untilEnd(id);
+      const bound = await clients.get(client).bind(key, text(data), { signal });
+      await keep(id, bound, ended);
+      await bound.release();
+      emit(id, "done");
+    },
+    async update(id, client, key) {
+      const { ended } = untilEnd(id);
+      const stored = await clients.get(client).update(key, (data) => {
+        emit(id, "granted", { tokens: {} });
+        return ended.then(() => increment(data));
+      });
+      emit(id, "done", { text: `${stored.data}` });
+    },
+    end: (id) => ends.get(id).abort(),
+  };
+}

@@ -1,0 +1,231 @@
+package org.example;
+
+import dev.synod.client.Commit;
+import dev.synod.client.CommitResult;
+import dev.synod.client.Condition;
+import dev.synod.client.Coordination;
+import dev.synod.client.FencingToken;
+import dev.synod.client.KeyRange;
+import dev.synod.client.KeyValue;
+import dev.synod.client.Listing;
+import dev.synod.client.NamedLocks;
+import dev.synod.client.Operation;
+import dev.synod.client.Value;
+import dev.synod.client.ValueChange;
+import dev.synod.client.ValueListener;
+import dev.synod.client.Values;
+import dev.synod.client.Watch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The commands of the driver for values and sets of locks. */
+final class ValueCommands {
+    /** Adds the fence of each command that holds something. */
+    static final Map<String, Consumer<Commit>> FENCES = new ConcurrentHashMap<>();
+    private static final Map<String, CompletableFuture<Void>> ENDS = new ConcurrentHashMap<>();
+    private static final Map<String, Condition.Is> RELATIONS = Map.of("==", Condition.Is.EQUAL,
+            "!=", Condition.Is.NOT_EQUAL, "<", Condition.Is.LESS, ">", Condition.Is.GREATER);
+
+    private final Driver driver;
+    private final String[] words;
+    private final Coordination client;
+    private final Values values;
+
+    ValueCommands(Driver driver, String[] words, Coordination client) {
+        this.driver = driver;
+        this.words = words;
+        this.client = client;
+        values = client.values();
+    }
+
+    static CompletableFuture<Void> end(String id) {
+        return ENDS.computeIfAbsent(id, absent -> new CompletableFuture<>());
+    }
+
+    void run() throws InterruptedException, ExecutionException {
+        switch (words[0]) {
+            case "locks" -> locks();
+            case "bind" -> bind(words[3]);
+            case "update" -> done(values.update(words[3], old -> {
+                driver.print("granted", ",\"tokens\":{}");
+                end(words[1]).join();
+                return increment(old);
+            }).text());
+            default -> call(words[3], text(words[4]));
+        }
+    }
+
+    private void done(Object text) {
+        driver.print("done", ",\"text\":\"" + text + '"');
+    }
+
+    private void call(String verb, String key) throws InterruptedException, ExecutionException {
+        switch (verb) {
+            case "get" -> done(values.getAt(key, Long.parseLong(words[5]))
+                    .map(found -> found.value().text() + "@" + found.modRevision()).orElse("none"));
+            case "put" -> put(key, Value.of(text(words[5])));
+            case "delete-prefix" -> done(values.deleteAll(KeyRange.prefix(key)));
+            case "list" -> done(show(values.listAt(KeyRange.prefix(key), Long.parseLong(words[5]))));
+            case "pages" -> done(values.pages(KeyRange.prefix(key), Integer.parseInt(words[5]))
+                    .map(ValueCommands::show).collect(Collectors.joining(" ")));
+            case "changes" -> done(changes(KeyRange.prefix(key), Long.parseLong(words[5]),
+                    Integer.parseInt(words[6])).get());
+            case "increment" -> done(values.update(key, ValueCommands::increment).text());
+            default -> commit(words[4]);
+        }
+    }
+
+    private void put(String key, Value value) {
+        OptionalLong revision = words[6].equals("-")
+                ? OptionalLong.of(values.put(key, value))
+                : values.putIf(key, value, Long.parseLong(words[6]));
+        revision.ifPresentOrElse(this::done, () -> driver.failed("error", "REVISION_MISMATCH", "", false));
+    }
+
+    /** Completes with the first changes of a range. */
+    private CompletableFuture<String> changes(KeyRange range, long from, int count) {
+        CompletableFuture<String> first = new CompletableFuture<>();
+        List<String> shown = new ArrayList<>();
+        Watch watch = values.watch(range, from, new ValueListener() {
+            @Override
+            public void onChanges(List<ValueChange> changes, long revision) {
+                changes.forEach(change -> shown.add(change.now().map(ValueCommands::show)
+                        .orElse(change.key() + "@" + change.revision())));
+                if (shown.size() >= count) {
+                    first.complete(String.join(" ", shown.subList(0, count)));
+                }
+            }
+
+            @Override
+            public void onCompacted(long lowestRevision) {} // the watch also ends with this error
+        });
+        watch.ended().exceptionally(failure -> {
+            first.completeExceptionally(failure);
+            return null;
+        });
+        first.whenComplete((text, failure) -> watch.close());
+        return first;
+    }
+
+    private void commit(String held) {
+        Commit commit = values.commit();
+        String[] foreign = held.split("@");
+        if (foreign.length == 2) {
+            commit.whileValid(
+                    new Commit.NamedLockToken(foreign[0], new FencingToken(Long.parseLong(foreign[1]))));
+        } else if (!held.equals("-")) {
+            FENCES.get(held).accept(commit);
+        }
+        for (int i = 5; i < words.length; i++) {
+            String[] fields = words[i].split(":");
+            switch (fields[0]) {
+                case "when" -> commit.when(condition(fields));
+                case "then" -> commit.then(operation(fields));
+                default -> commit.otherwise(operation(fields));
+            }
+        }
+        CommitResult result = commit.run();
+        done(result.succeeded() + "@" + result.revision() + result.results().stream()
+                .map(each -> " " + each.count() + (each.more() ? "+" : "") + show(each.values()))
+                .collect(Collectors.joining()));
+    }
+
+    private static Condition condition(String[] fields) {
+        String key = fields[2];
+        Condition.Is is = fields.length > 3 ? RELATIONS.get(fields[3]) : null;
+        return switch (fields[1]) {
+            case "exists" -> Condition.exists(key);
+            case "missing" -> Condition.missing(key);
+            case "value" -> Condition.value(key, is, Value.of(text(fields[4])));
+            case "version" -> Condition.version(key, is, Long.parseLong(fields[4]));
+            case "create-revision" -> Condition.createRevision(key, is, Long.parseLong(fields[4]));
+            default -> Condition.modRevision(key, is, Long.parseLong(fields[4]));
+        };
+    }
+
+    private Operation operation(String[] fields) {
+        String key = text(fields[2]);
+        return switch (fields[1]) {
+            case "put" -> Operation.put(key, Value.of(text(fields[3])));
+            case "bind" -> Operation.putBound(key, Value.of(text(fields[3])), client.session());
+            case "delete" -> Operation.delete(KeyRange.key(key));
+            case "delete-prefix" -> Operation.delete(KeyRange.prefix(key));
+            case "list" -> Operation.read(KeyRange.prefix(key), Integer.parseInt(fields[3]));
+            default -> Operation.read(KeyRange.key(key));
+        };
+    }
+
+    private void locks() throws InterruptedException {
+        NamedLocks locks = client.lockAll(words[3].equals("-") ? List.of() : List.of(words[3].split(",")));
+        Duration wait =
+                words[4].equals("-1") ? Duration.ofDays(1) : Duration.ofMillis(Long.parseLong(words[4]));
+        Thread waiting = Thread.currentThread();
+        end(words[1]).thenRun(() -> {
+            if (!FENCES.containsKey(words[1])) {
+                waiting.interrupt();
+            }
+        });
+        try {
+            (words[5].equals("shared") ? locks.shared() : locks).call(wait, set -> {
+                FENCES.put(words[1], commit -> commit.whileHeld(set));
+                driver.print("granted", set.names().stream()
+                        .map(name -> '"' + name + "\":" + set.fencingToken(name))
+                        .collect(Collectors.joining(",", ",\"tokens\":{", "}")));
+                try {
+                    return end(words[1]).get();
+                } catch (InterruptedException | ExecutionException signal) {
+                    driver.print("lost", "");
+                    return end(words[1]).join();
+                }
+            });
+            driver.print("done", "");
+        } catch (InterruptedException cancelled) {
+            driver.failed("other", "", "the wait was cancelled", false);
+        }
+    }
+
+    /** In Java, a watch reports that a bound key is gone. */
+    private void bind(String key) {
+        long revision = values.putBound(key, Value.of(text(words[4])));
+        CompletableFuture<String> changed = changes(KeyRange.key(key), revision + 1, 1);
+        changed.thenRun(() -> driver.print("lost", ""));
+        driver.print("granted", ",\"tokens\":{}");
+        end(words[1]).join();
+        changed.cancel(false);
+        values.commit().when(Condition.modRevision(key, Condition.Is.EQUAL, revision))
+                .then(Operation.delete(KeyRange.key(key))).run();
+        driver.print("done", "");
+    }
+
+    private static Value increment(Optional<Value> old) {
+        return Value.of(Long.toString(old.map(value -> Long.parseLong(value.text())).orElse(0L) + 1));
+    }
+
+    private static String text(String word) {
+        return word.startsWith("*")
+                ? "x".repeat(Integer.parseInt(word.substring(1)))
+                : word.equals("-") ? "" : word;
+    }
+
+    private static String show(KeyValue entry) {
+        return "%s=%s@%s/%s/%s%s".formatted(entry.key(), entry.value().text(), entry.modRevision(),
+                entry.createRevision(), entry.version(), entry.boundSessionId() == 0 ? "" : "/bound");
+    }
+
+    private static String show(List<KeyValue> entries) {
+        return entries.stream().map(ValueCommands::show).collect(Collectors.joining(",", "[", "]"));
+    }
+
+    private static String show(Listing listing) {
+        return show(listing.values()) + "@" + listing.revision();
+    }
+}

@@ -1,0 +1,171 @@
+"""Runs value-cases.txt against a driver, and the cases for values that need a broken connection."""
+
+import itertools
+import re
+import urllib.error
+from base64 import b64encode
+from collections.abc import Awaitable, Callable
+from contextlib import suppress
+from functools import partial
+from pathlib import Path
+
+from cluster import Cluster, Proxy, Sidecar, require, until
+from contest import LONG_TTL
+from driver import Command, Driver
+
+FIRST = "the-first-change"
+_namespaces = itertools.count(1)
+
+
+def outcome(event: dict) -> str:
+    """Returns an event of a driver as the table shows it."""
+    if event["event"] == "failed":
+        return f"! {event['reason']}"
+    if event["event"] == "granted":
+        return " ".join(("granted", *(f"{name}={token}" for name, token in sorted(event.get("tokens", {}).items()))))
+    return event.get("text", "")
+
+
+async def answer(command: Command, *kinds: str) -> dict:
+    return await command.wait("done", "failed", *kinds)
+
+
+class Case:
+    """One client in a new namespace. `verb` is the command of its driver for single calls."""
+
+    def __init__(self, cluster: Cluster, driver: Driver, verb: str, sidecar: Sidecar):
+        self._cluster, self._driver, self._verb, self._sidecar = cluster, driver, verb, sidecar
+        self._namespace = f"values-{next(_namespaces)}"
+        self._variables: dict[str, str] = {}
+        self._commands: dict[str, Command] = {}
+        self._proxy = Proxy(sidecar)
+        self._client: Command
+
+    async def run(self, steps: Callable[["Case"], Awaitable[None]]) -> None:
+        await self._connect(self._sidecar)
+        try:
+            await steps(self)
+        finally:
+            for command in self._commands.values():
+                if command.line.startswith(("locks ", "bind ", "update ")):
+                    command.tell("end")
+                    await answer(command)
+            await self._driver.finish(self._client, "close", "done")
+            self._proxy.cut()
+        await until("all locks to be free", lambda: self._cluster.is_free(self._namespace))
+
+    async def follow(self, lines: list[str]) -> None:
+        for line in lines:
+            command, _, expected = line.partition(" => ")
+            if command.startswith("until "):
+                await until(line, partial(self._has, command.removeprefix("until "), expected))
+            else:
+                actual = await self._step(*command.split())
+                require(not expected or self._matches(expected, actual), f"`{line}` got `{actual}`; {self._variables}")
+
+    async def lost_answer(self) -> None:
+        """an update whose answer is lost is applied once"""
+        await self._use_proxy()
+        await self.follow(["start $slow update n => granted"])
+        update = self._commands["$slow"]
+        self._proxy.answers.clear()
+        update.tell("end")
+        await until("the write", lambda: self._stored("n"))
+        self._proxy.cut()
+        await self._proxy.open()
+        end = await answer(update)
+        require(end.get("text") == "1" or end.get("maybe"), f"{update} hides that it was applied: {end}")
+        await self.follow(["until get n 0 => 1@$a"])
+
+    async def broken_watch(self) -> None:
+        """a watch of changes misses and repeats nothing after a broken connection"""
+        await self._use_proxy()
+        await self.follow([f"put k1 {FIRST} - => $a"])
+        watch = self._send(self._verb, "changes", "k", "$a", "4")
+        await until("the first change to pass the proxy", self._has_passed)
+        for key in ("k2", "k3", "k4"):
+            self._proxy.cut()
+            await self._call("ValueService/PutValue", key=key)
+            await self._proxy.open()
+        keys = re.findall(r"(k\d)=", outcome(await answer(watch)))
+        require(keys == ["k1", "k2", "k3", "k4"], f"{watch} got {watch.events}")
+
+    async def _use_proxy(self) -> None:
+        await self._driver.finish(self._client, "close", "done")
+        await self._proxy.open()
+        await self._connect(self._proxy)
+
+    async def _connect(self, target: Sidecar | Proxy) -> None:
+        words = target.grpc, target.http, self._namespace, LONG_TTL * 1000, self._cluster.token_file
+        self._client = self._driver.send("connect", *words)
+        await self._client.wait("done")
+
+    async def _call(self, method: str, **request: object) -> dict:
+        return await self._cluster.call(method, namespace=self._namespace, **request)
+
+    async def _has_passed(self) -> bool:
+        return FIRST.encode() in self._proxy.answered or b64encode(FIRST.encode()) in self._proxy.answered
+
+    async def _stored(self, key: str) -> bool:
+        return (await self._call("ValueService/GetValue", key=key))["found"]
+
+    def _send(self, verb: str, *words: str) -> Command:
+        filled = (re.sub(r"\$\w+", lambda name: self._variables[name[0]], word) for word in words)
+        return self._driver.send(verb, self._client.id, *filled)
+
+    async def _has(self, command: str, expected: str) -> bool:
+        return self._matches(expected, await self._step(*command.split()))
+
+    async def _step(self, verb: str, *words: str) -> str:
+        match verb, words:
+            case "start" | "queue", (name, *command):
+                self._commands[name] = started = self._send(*command)
+                self._variables[name] = started.id
+                return outcome(await answer(started, "granted")) if verb == "start" else await self._awaited_lock()
+            case "then", (name,):
+                return outcome(await answer(self._commands[name], "granted"))
+            case "end", (name,):
+                self._commands[name].tell("end")
+                return outcome(await answer(self._commands[name]))
+            case "lost", (name,):
+                await self._commands[name].wait("lost")
+            case "break", (name,):
+                await self._call("LockService/BreakLock", name=name, reason="a test")
+            case "compact", ():
+                revision = (await self._call("ValueService/ListValues"))["revision"]
+                with suppress(urllib.error.HTTPError):  # another client has deleted more
+                    await self._call("ValueService/CompactHistory", keepFromRevision=revision)
+            case "close", ():
+                await self._driver.finish(self._client, "close", "done")
+                await self._connect(self._sidecar)
+            case _:
+                return outcome(await answer(self._send(self._verb, verb, *words)))
+        return ""
+
+    async def _awaited_lock(self) -> str:
+        async def awaited() -> str:
+            locks = (await self._call("LockService/ListLocks"))["locks"]
+            return ",".join(lock["name"] for lock in locks if lock["queue"])
+
+        return await until("a waiter", awaited)
+
+    def _matches(self, expected: str, actual: str) -> bool:
+        if expected.startswith("!"):
+            return actual.startswith("! ") and actual[2:] in expected.split()
+        known = dict(self._variables)
+        if re.sub(r"\d+", "0", actual) != re.sub(r"\$\w+|\d+", "0", expected):
+            return False
+        for wanted, number in zip(re.findall(r"\$\w+|\d+", expected), re.findall(r"\d+", actual), strict=True):
+            if number != (known.setdefault(wanted, number) if wanted.startswith("$") else wanted):
+                return False
+        self._variables = known
+        return True
+
+
+def rounds() -> list[list[tuple[str, Callable[[Case], Awaitable[None]]]]]:
+    """Returns the name and the steps of each case. Those that delete the history of all have a round of their own."""
+    usual, compacting = [(steps.__doc__, steps) for steps in (Case.lost_answer, Case.broken_watch)], []
+    for block in Path(__file__).with_name("value-cases.txt").read_text().split("\ncase ")[1:]:
+        name, *lines = block.strip().splitlines()
+        (compacting if "compact" in lines else usual).append((name, partial(Case.follow, lines=lines)))
+    return [usual, compacting]
