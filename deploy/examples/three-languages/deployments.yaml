@@ -16,6 +16,7 @@ spec:
       containers:
         - name: app
           image: counter-python:1
+          resources: {requests: {cpu: 100m}}
           securityContext:
             runAsNonRoot: true
             allowPrivilegeEscalation: false
@@ -39,6 +40,7 @@ spec:
       containers:
         - name: app
           image: counter-node:1
+          resources: {requests: {cpu: 100m}}
           securityContext:
             runAsNonRoot: true
             allowPrivilegeEscalation: false
@@ -62,6 +64,7 @@ spec:
       containers:
         - name: app
           image: counter-go:1
+          resources: {requests: {cpu: 100m}}
           securityContext:
             runAsNonRoot: true
             allowPrivilegeEscalation: false

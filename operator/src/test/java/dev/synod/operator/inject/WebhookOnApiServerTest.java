@@ -12,6 +12,7 @@ import dev.synod.repository.Repository;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -183,7 +184,7 @@ final class WebhookOnApiServerTest {
         return """
                 metadata: {name: p, labels: {app: a, synod.dev/inject: "%s"}}
                 spec:
-                  containers: [{name: app, image: app}]
+                  containers: [{name: app, image: app, resources: {requests: {cpu: 100m}}}]
                 """.formatted(label);
     }
 
@@ -237,6 +238,7 @@ final class WebhookOnApiServerTest {
                          {"op": "add", "path": "/spec/containers/-",
                           "value": {"name": "added", "image": "added"}}]""")) {
             PodSpec plain = new PodSpec().edit().addNewContainer().withName("app").withImage("app")
+                    .withNewResources().addToRequests("cpu", new Quantity("100m")).endResources()
                     .endContainer().build();
             await().atMost(SOON).untilAsserted(() -> {
                 PodSpec pod = admitted(plain, Map.of("synod.dev/inject", "team", OtherWebhook.LABEL, "true"));
@@ -250,6 +252,14 @@ final class WebhookOnApiServerTest {
                         "team-binding");
             });
         }
+    }
+
+    @Test
+    void aPodWithoutACpuRequestIsAcceptedWithAWarning() {
+        ApiServer.Answer answer = tried(pod("team").replace("cpu: 100m", ""));
+
+        assertThat(answer.out()).contains("--form=agent");
+        assertThat(answer.err()).contains("Warning: the pod has no CPU request");
     }
 
     @Test

@@ -11,7 +11,8 @@ public final class Typos {
     private static final String INJECT = "synod.dev/inject: minimal";
     private static final String JOBS = "synod.dev/jobs: a schedule=@daily port=80 path=/";
     private static final String ELECTION = "synod.dev/election: web";
-    private static final String CONTAINERS = "containers: [{name: app, image: app}]";
+    private static final String CONTAINERS =
+            "containers: [{name: app, image: app, resources: {requests: {cpu: 100m}}}]";
 
     private Typos() {}
 

@@ -39,6 +39,7 @@ final class InjectCommandTest {
                 env: [{name: DEBUG, value: "yes"}]
               - name: other
                 image: b:1
+                resources: {requests: {cpu: 100m}}
             """;
 
     @TempDir private Path folder = Path.of("");

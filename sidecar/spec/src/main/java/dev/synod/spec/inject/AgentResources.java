@@ -27,6 +27,11 @@ final class AgentResources {
     private static final String NOT_GUARANTEED = """
             the agent changes the QoS class of the pod from Guaranteed to Burstable; to keep the class, give \
             it requests that equal its limits: see docs/operate/injection.md""";
+    private static final String NO_CPU_REQUEST = """
+            the pod has no CPU request, so its agent can take minutes to start on a busy node; give a \
+            container resources.requests.cpu, such as 100m""";
+    /** A pod gets processor time by the sum of its requests, so an agent with this one needs no other. */
+    private static final BigDecimal CPU_FOR_A_START = new BigDecimal("0.1");
 
     private final String cpu;
     private final String memoryLimit;
@@ -80,6 +85,10 @@ final class AgentResources {
     Optional<String> warning(Map<String, Object> ofAgent) {
         if (isGuaranteed() && !isFixed(ofAgent)) {
             return Optional.of(NOT_GUARANTEED);
+        }
+        if (requestedCpu.signum() == 0 && request(ofPod, "cpu").signum() == 0
+                && request(ofAgent, "cpu").compareTo(CPU_FOR_A_START) < 0) {
+            return Optional.of(NO_CPU_REQUEST);
         }
         // Containers without a request have equal shares.
         boolean isWeaker = request(ofAgent, "cpu").signum() == 0 && requestedCpu.signum() > 0;

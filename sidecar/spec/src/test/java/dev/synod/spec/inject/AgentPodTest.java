@@ -94,7 +94,7 @@ final class AgentPodTest {
         Fields.createdList(app, "env").add(Fields.of("name", "SYNOD_NAMESPACE", "value", "own"));
         containers.add(app);
         admit(AGENT);
-        containers.add(Fields.of("name", "added"));
+        containers.add(Fields.of("name", "added", "resources", Map.of("requests", Map.of("cpu", "100m"))));
         assertThat(admit(AGENT)).isEmpty();
         assertThat(containers.getLast()).asString().contains("SYNOD_ENDPOINT", "shared-binding");
     }

@@ -40,6 +40,19 @@ final class AgentResourcesTest {
     }
 
     @Test
+    void aPodWithoutACpuRequestGetsAWarning() throws InjectionException {
+        add("containers", Map.of("requests", Map.of("memory", "1Gi")));
+        assertThat(admit().orElseThrow()).contains("the pod has no CPU request", "resources.requests.cpu");
+    }
+
+    @Test
+    void aHigherRequestOfTheAgentEndsThatWarning() throws InjectionException {
+        add("containers", Map.of());
+        annotations.put("synod.dev/agent-cpu-request", "100m");
+        assertThat(admit()).isEmpty();
+    }
+
+    @Test
     void anAgentWithAGateGetsMoreCpuAndMemory() throws InjectionException {
         add("containers", Map.of());
         annotations.putAll(Map.of("synod.dev/election", "web", "synod.dev/leader-port", "8080"));

@@ -19,7 +19,8 @@ final class JobsAnnotationTest {
             "sidecar:1", Agent.Ports.DEFAULT, "", Agent.Resources.NONE, List.of());
     private static final String JOB = "report schedule=@daily port=80 path=/run";
 
-    private final Map<String, Object> app = Fields.of("name", "app");
+    private final Map<String, Object> app =
+            Fields.of("name", "app", "resources", Map.of("requests", Map.of("cpu", "100m")));
     private final Map<String, Object> annotations = Fields.of();
     private final Map<String, Object> pod = Fields.of("kind", "Pod",
             "metadata", Fields.of("annotations", annotations), "spec", Fields.of("containers", List.of(app)));

@@ -28,7 +28,8 @@ final class SameAgentTest {
             spec:
               securityContext: {runAsUser: 0}
               initContainers: [{name: first}]
-              containers: [{name: app, env: [{name: ZK, value: $(SYNOD_ZOOKEEPER)/orders}]}]
+              containers: [{name: app, resources: {requests: {cpu: 100m}},
+                            env: [{name: ZK, value: $(SYNOD_ZOOKEEPER)/orders}]}]
             """;
     private static final String PORTS =
             " --api-port 7500 --http-port 7504 --probes-port 7503 --zookeeper 2181";
