@@ -91,6 +91,13 @@ spec:
                     minLength: 1
                     pattern: "^[A-Za-z0-9._-]+$"
                     type: "string"
+                  wait:
+                    description: "Default of the annotation synod.dev/wait. With readiness,\
+                      \ the application starts at once, and the pod becomes ready\
+                      \ when its agent has connected. If not set, spec.agents.wait\
+                      \ of the cluster."
+                    pattern: "^(member|readiness|none)$"
+                    type: "string"
                 type: "object"
                 x-kubernetes-validations:
                 - fieldPath: ".synodNamespace"
@@ -198,6 +205,10 @@ spec:
                     type: "object"
                   synodNamespace:
                     description: "Synod namespace of the applications."
+                    type: "string"
+                  wait:
+                    description: "spec.agents.wait of the cluster, which applies unless\
+                      \ this binding has spec.agent.wait."
                     type: "string"
                 required:
                 - "image"

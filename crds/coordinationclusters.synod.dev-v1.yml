@@ -247,8 +247,8 @@ spec:
                     type: "object"
                 type: "object"
               agents:
-                description: "Agents in other namespaces. If not set, only pods in\
-                  \ the namespace of the cluster can use it."
+                description: "Agents, also those in other namespaces. If not set,\
+                  \ only pods in the namespace of the cluster can use it."
                 properties:
                   allow:
                     default: []
@@ -291,6 +291,13 @@ spec:
                     x-kubernetes-list-map-keys:
                     - "namespace"
                     x-kubernetes-list-type: "map"
+                  wait:
+                    description: "Default of the annotation synod.dev/wait for new\
+                      \ pods with an agent, also through bindings. With readiness,\
+                      \ the application starts at once, and the pod becomes ready\
+                      \ when its agent has connected. No change restarts a pod."
+                    pattern: "^(member|readiness|none)$"
+                    type: "string"
                 type: "object"
               backup:
                 description: "Scheduled backups to a bucket or a claim, from which\

@@ -10,6 +10,9 @@ import (
 
 // call makes a call that needs no session, when it is its turn.
 func (c *Client) call(ctx context.Context, attempt func(context.Context) error) error {
+	if err := c.awaitAgent(ctx); err != nil {
+		return err
+	}
 	ctx, cancel := c.limited(ctx, 0)
 	defer cancel()
 	if !c.calls.take(ctx, unlimited) {

@@ -95,6 +95,9 @@ func (k *Candidate) lead(h *Hold) {
 func (k *Candidate) checkForRival() {
 	defer k.decide()
 	c := k.client
+	if c.awaitAgent(k.undecided) != nil {
+		return
+	}
 	ctx, cancel := c.limited(k.undecided, 0)
 	defer cancel()
 	for delay := retryDelay; pause(ctx, delay); delay = longer(delay) {

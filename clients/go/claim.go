@@ -68,6 +68,9 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 		return nil, &Error{Code: codes.InvalidArgument, Reason: "ARGUMENT_INVALID",
 			Message: "the schedule or zone is invalid; use at most 1 KiB of UTF-8"}
 	}
+	if err := c.awaitAgent(ctx); err != nil {
+		return nil, err
+	}
 	began, wait := time.Now(), unlimited
 	if request.Wait != nil {
 		wait = min(request.Wait.AsDuration(), unlimited)

@@ -30,6 +30,7 @@ type Client struct {
 	conn    *grpc.ClientConn // for calls that need no session
 	life    context.Context  // ends with the error of all later calls
 	stop    context.CancelCauseFunc
+	startup *startup // nil if calls do not wait for an agent
 	calls   places
 	claims  claimQueues
 	reached atomic.Bool             // whether a sidecar has ever answered
@@ -94,6 +95,9 @@ func New(options ...Option) *Client {
 	var err error
 	// With these pings, gRPC replaces a connection that has become silent.
 	c.conn, err = c.connect(grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: patience, Timeout: patience / 2}))
+	if err == nil {
+		c.startup, err = newStartup(c.endpoint)
+	}
 	if err != nil {
 		c.stop(err)
 	}

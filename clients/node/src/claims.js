@@ -89,6 +89,26 @@ export class Claims {
     const queue = this.#queues.get(queueOf(claim)) ?? new Turns(WAITS_PER_NAME, (next) => this.#unsent.add(next));
     this.#queues.set(queueOf(claim), queue);
     queue.enter(claim);
+    if (this.#sidecar.startup.lasts) return void this.#awaitAgent(claim, queue);
+    this.#limit(claim, queue);
+    this.#proceed();
+  }
+
+  /**
+   * The wait of a claim begins to count when the agent has connected.
+   * @param {Claim} claim
+   * @param {Turns<Claim>} queue
+   */
+  async #awaitAgent(claim, queue) {
+    const decided = new AbortController();
+    void claim.decided.fired.then(() => decided.abort());
+    try {
+      await this.#sidecar.startup.wait(decided.signal);
+    } catch (cause) {
+      if (this.#waits.has(claim)) this.#end(claim, this.#sidecar.failure(cause));
+    }
+    if (!this.#waits.has(claim)) return;
+    claim.waitsUntil = performance.now() + claim.waitMs;
     this.#limit(claim, queue);
     this.#proceed();
   }
@@ -110,9 +130,9 @@ export class Claims {
    */
   async outcome(claim) {
     const { namespace, log } = this.settings;
-    const deadline = performance.now() + this.#sidecar.timeoutMs;
+    const beganMs = performance.now();
     while (this.#waits.has(claim)) {
-      const leftMs = deadline - performance.now();
+      const leftMs = this.#sidecar.startup.since(beganMs) + this.#sidecar.timeoutMs - performance.now();
       if (leftMs <= 0) return log(`The campaign for "${claim.name}" has no answer yet, so its jobs are skipped.`);
       if (claim.session) {
         const call = this.#sidecar.callOnce("ElectionService/GetLeader", { namespace, name: claim.name }, leftMs);
@@ -156,6 +176,7 @@ export class Claims {
     const granted = this.#granted();
     for (const claim of granted) claim.end(closed());
     for (const listener of this.onClose) listener();
+    this.#sidecar.startup.end(closed());
     for (const claim of granted) claim.dropAfterBlocks();
     await Promise.all(granted.map((claim) => claim.left.fired));
     await Promise.all(runs.map((claim) => claim.freed.fired)); // closing the session would discard their outcomes
@@ -213,6 +234,7 @@ export class Claims {
 
   /** Connects if necessary, and sends the waits that have their turn. */
   #proceed() {
+    if (this.#sidecar.startup.lasts) return;
     if (this.#waits.size && !this.#reconnection) this.#session ??= this.#connect();
     for (const claim of this.#unsent) {
       if (!this.#session?.acceptsClaims) break;

@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { check, fromSidecar, isTemporary, SynodError } from "./errors.js";
+import { Startup } from "./startup.js";
 import { Alarm, atMost, CALLS_MAX, event, tooManyCalls, Turns } from "./waiting.js";
 
 export const RETRY_MS = 100;
@@ -49,6 +50,7 @@ export class Sidecar {
     this.#endpoint = endpoint;
     this.#tokenFile = tokenFile;
     this.timeoutMs = timeoutMs;
+    this.startup = new Startup(endpoint);
   }
 
   /** Reads the file each time, because the token may be replaced. */
@@ -126,7 +128,8 @@ export class Sidecar {
    * @param {object} request
    */
   async call(method, request, { writes = false, deadline = performance.now() + this.timeoutMs } = {}) {
-    const leftMs = () => deadline - performance.now();
+    if (this.startup.lasts) await this.startup.wait();
+    const leftMs = () => this.startup.since(deadline - this.timeoutMs) + this.timeoutMs - performance.now();
     const turn = event();
     if (this.#turns.queued.size >= CALLS_MAX) throw tooManyCalls();
     this.#turns.enter(turn.fire);

@@ -17,6 +17,7 @@ import { RETRY_MS } from "./sidecar.js";
  * @param {() => bigint} [options.position]
  */
 export async function* follow(sidecar, path, read, { signal, onCurrent, log, position }) {
+  if (sidecar.startup.lasts) await sidecar.startup.wait(signal);
   const deadline = performance.now() + sidecar.timeoutMs;
   const leftMs = () => (sidecar.reached ? Infinity : deadline - performance.now());
   let logged = false;

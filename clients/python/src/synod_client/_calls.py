@@ -43,10 +43,13 @@ class Calls(ProcessBound):
         session = self._session()
         if session.closed:
             raise closed()
-        deadline = (began or call_began()) + session.sidecar.timeout
+        began = began or call_began()
+        session.sidecar.startup.wait()
+        deadline = session.sidecar.startup.since(began) + session.sidecar.timeout
         return session.sidecar.call(method, {"namespace": self._namespace, **request}, deadline, writes)
 
     async def _in_thread(self, call: Callable[[], Result]) -> Result:
+        await self._session().sidecar.startup.wait_async()  # a task can be cancelled here, but not in the thread
         context = Context()
         context.run(_began.set, now())
         return await asyncio.wrap_future(self._session().executor().submit(lambda: context.run(call)))

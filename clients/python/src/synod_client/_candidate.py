@@ -12,6 +12,7 @@ from ._errors import ProcessBound, SynodError, closed, is_temporary, log, timed_
 from ._hold import Hold
 from ._session import Session
 from ._sidecar import Message
+from ._startup import PAUSE_SECONDS
 from ._waiting import Changes, now, start_thread
 
 _PAUSE_SECONDS = 1
@@ -132,12 +133,16 @@ class Campaign:
             whole.parts.add(claim)
             claim.check()  # either this sees the end of the leadership, or the session sees the part
             return 0
-        left = math.inf if claim.wait is None else claim.began + claim.wait - now()
+        left = math.inf if claim.wait is None else self.session.began(claim) + claim.wait - now()
         refusal = None if whole.granted else whole.error
         if self._closed or self.session.closed:
             claim.end(self._closed or closed())
         elif refusal and not (is_temporary(refusal) and self.session.sidecar.reached):
             claim.end(refusal)
+        elif error := self.session.sidecar.startup.error(claim.began):
+            claim.end(error)
+        elif self.session.sidecar.startup.lasts():
+            return PAUSE_SECONDS
         elif left <= 0:
             claim.end(self.session.outage() or timed_out(claim.name, claim.wait))
         return 0 if claim.ended else left

@@ -21,6 +21,7 @@ from typing import Any
 from ._claim import Claim, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
 from ._sidecar import CALLS_MAX, RETRY_SECONDS, Message, Sidecar
+from ._startup import PAUSE_SECONDS
 from ._stream import Stream
 from ._waiting import Changes, now, start_thread
 
@@ -123,7 +124,13 @@ class Session:
             claim.end(closed())
         if claim.check() or claim.ended:
             return 0
-        waited = now() - claim.began
+        startup = self.sidecar.startup
+        if startup.lasts():
+            return PAUSE_SECONDS
+        if error := startup.error(claim.began):
+            claim.end(error)
+            return 0
+        waited = now() - self.began(claim)
         limit = self.sidecar.timeout if claim.wait == 0 or not self.sidecar.reached else math.inf
         queued = self._guaranteed and not claim.id
         if claim.wait:
@@ -134,6 +141,10 @@ class Session:
             cause = timed_out(claim.name, claim.wait) if queued else self.sidecar.unavailable("timed out")
             claim.end(self.outage() or claim.refusal or cause)
         return limit - waited
+
+    def began(self, claim: Claim) -> float:
+        """When the wait of a claim begins to count."""
+        return self.sidecar.startup.since(claim.began)
 
     def until_freed(self, claim: Claim, since: float) -> float:
         """The seconds that a release may still wait for its confirmation."""
@@ -190,6 +201,7 @@ class Session:
                 return
             yield from self._finish_work()
         self.closed = True
+        self.sidecar.startup.end(closed())
         claims = [*self._claims.copy(), *(each for old in self._streams.copy() for each in old.claims.copy().values())]
         for claim in claims:
             claim.check()
@@ -249,7 +261,7 @@ class Session:
         if claim.is_job and stream.has_job_control:
             request["jobControl"] = True
         if claim.wait is not None:
-            request["wait"] = f"{max(0.0, claim.began + claim.wait - now()):.3f}s"
+            request["wait"] = f"{max(0.0, self.began(claim) + claim.wait - now()):.3f}s"
         claim.id = request["id"] = next(self._ids)
         stream.claims[claim.id] = claim
         stream.send({"hold": request})
@@ -268,6 +280,9 @@ class Session:
                 return
             if not self._claims:
                 self.changes.wait(lambda: 0 if self._claims or self._is_over() else self.ping_seconds)
+                continue
+            if self.sidecar.startup.lasts():
+                time.sleep(PAUSE_SECONDS)
                 continue
             try:
                 self._serve()
@@ -365,7 +380,7 @@ class Session:
 
     def _refuse(self, claim: Claim, error: SynodError, again: bool = False) -> None:
         """Ends a claim, or lets the next sweep ask for it again."""
-        late = claim.id and claim.wait is not None and now() >= claim.began + claim.wait
+        late = claim.id and claim.wait is not None and now() >= self.began(claim) + claim.wait
         # The sidecar reports the end of a session to its waiters as CLAIM_LOST.
         temporary = again or is_temporary(error) or error.reason == "CLAIM_LOST"
         if claim.granted or not temporary or (late and error.reason == "NO_LEADER"):

@@ -11,6 +11,7 @@ from socket import socket
 from typing import Any
 
 from ._errors import BUSY, AccessDenied, InvalidArgument, SynodError, Unavailable, from_sidecar, is_temporary
+from ._startup import Startup
 from ._waiting import Changes, now
 
 Message = dict[str, Any]
@@ -36,6 +37,7 @@ class Sidecar:
         self.token_file = token_file
         self.timeout = timeout
         self.reached = False
+        self.startup = Startup(endpoint)
         self._calls: list[tuple[Changes, float]] = []  # with their deadlines; the first ones run
 
     def token(self) -> str:

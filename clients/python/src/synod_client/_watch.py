@@ -89,6 +89,12 @@ def follow(
     A stream with a `position` continues at that revision, and so cannot outlast the end of its history.
     """
     passing = ("SLOW_CONSUMER",) if position else ("SLOW_CONSUMER", "REVISION_COMPACTED")
+    began, startup = now(), session.sidecar.startup
+    while startup.lasts():
+        yield None
+        time.sleep(RETRY_SECONDS)
+    if (failure := startup.error(began)) and not session.closed:
+        raise failure
     deadline, reported = now() + session.sidecar.timeout, False
     while not session.closed:
         try:

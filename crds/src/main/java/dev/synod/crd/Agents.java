@@ -1,6 +1,7 @@
 package dev.synod.crd;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
 import io.fabric8.generator.annotation.Pattern;
@@ -12,23 +13,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agents in other namespaces.
+ * The agents of a cluster, also those in other namespaces.
  *
  * @param allow one entry for each namespace whose bindings the cluster accepts
+ * @param podWait how new pods wait for their agent; null for the default
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Agents(
         @JsonPropertyDescription("""
                 Namespaces that may use this cluster through a CoordinationBinding. When you remove one, the \
                 members refuse its agents and close their connections. No change restarts a \
-                pod.""") @Default("[]") @Size(max = 256) List<Allowed> allow) {
+                pod.""") @Default("[]") @Size(max = 256) List<Allowed> allow,
+        @JsonProperty("wait") @JsonPropertyDescription("""
+                Default of the annotation synod.dev/wait for new pods with an agent, also through bindings. \
+                With readiness, the application starts at once, and the pod becomes ready when its agent has \
+                connected. No change restarts a pod.""") @Pattern(WAIT) @Nullable String podWait) {
     /** The defaults for a spec without this part. */
     public static final Agents DEFAULT = new Agents(null);
 
     /** The form of the names of namespaces, agents and clusters. */
     static final String LABEL = "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$";
 
+    /** The values of the annotation synod.dev/wait. */
+    static final String WAIT = "^(member|readiness|none)$";
+
+    /** Agents whose pods wait as they do by default. */
     public Agents(@Nullable List<Allowed> allow) {
+        this(allow, null);
+    }
+
+    public Agents(@Nullable List<Allowed> allow, @Nullable String podWait) {
         this.allow = allow == null ? List.of() : List.copyOf(allow);
+        this.podWait = podWait;
     }
 
     /** The entry for a namespace; empty if the namespace is not allowed. */

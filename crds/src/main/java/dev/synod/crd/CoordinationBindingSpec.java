@@ -2,6 +2,7 @@ package dev.synod.crd;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
@@ -71,6 +72,7 @@ public record CoordinationBindingSpec(
      * @param logLevel null for the default
      * @param logFormat null for the default
      * @param resources requests and limits that replace the defaults
+     * @param podWait how new pods wait for their agent; null for the setting of the cluster
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -97,9 +99,20 @@ public record CoordinationBindingSpec(
                     logfmt.""") @Pattern("^(logfmt|json)$") @Nullable String logFormat,
             @JsonPropertyDescription("""
                     Resources of the agent's container. Each entry replaces the default for that \
-                    resource.""") @Default("{}") Resources resources) {
+                    resource.""") @Default("{}") Resources resources,
+            @JsonProperty("wait") @JsonPropertyDescription("""
+                    Default of the annotation synod.dev/wait. With readiness, the application starts at \
+                    once, and the pod becomes ready when its agent has connected. If not set, \
+                    spec.agents.wait of the cluster.""") @Pattern(Agents.WAIT) @Nullable String podWait) {
+        /** Agents whose pods wait as the cluster says. */
         public Agent(@Nullable String synodNamespace, @Nullable String logLevel, @Nullable String logFormat,
                 @Nullable Resources resources) {
+            this(synodNamespace, logLevel, logFormat, resources, null);
+        }
+
+        public Agent(@Nullable String synodNamespace, @Nullable String logLevel, @Nullable String logFormat,
+                @Nullable Resources resources, @Nullable String podWait) {
+            this.podWait = podWait;
             this.synodNamespace = synodNamespace;
             this.logLevel = logLevel;
             this.logFormat = logFormat;

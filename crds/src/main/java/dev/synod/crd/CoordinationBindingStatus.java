@@ -2,6 +2,7 @@ package dev.synod.crd;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
 import io.fabric8.generator.annotation.Required;
@@ -61,7 +62,9 @@ public record CoordinationBindingStatus(
      * @param members the address of the members
      * @param synodNamespace the Synod namespace of the applications
      * @param ports on which it listens
+     * @param podWait how new pods wait for it; null for the default
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Agent(
             @JsonPropertyDescription("""
@@ -70,7 +73,15 @@ public record CoordinationBindingStatus(
             @JsonPropertyDescription("Image of the agent: that of the cluster.") @Required String image,
             @JsonPropertyDescription("Address of the members.") @Required String members,
             @JsonPropertyDescription("Synod namespace of the applications.") @Required String synodNamespace,
-            @JsonPropertyDescription("Ports of the agent: those of the cluster.") @Required Ports ports) {}
+            @JsonPropertyDescription("Ports of the agent: those of the cluster.") @Required Ports ports,
+            @JsonProperty("wait") @JsonPropertyDescription("""
+                    spec.agents.wait of the cluster, which applies unless this binding has \
+                    spec.agent.wait.""") @Nullable String podWait) {
+        /** An agent of a cluster without {@code spec.agents.wait}. */
+        public Agent(String name, String image, String members, String synodNamespace, Ports ports) {
+            this(name, image, members, synodNamespace, ports, null);
+        }
+    }
 
     /**
      * The ports of an agent.

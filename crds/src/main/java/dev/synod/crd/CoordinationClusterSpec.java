@@ -118,8 +118,8 @@ public record CoordinationClusterSpec(
                 Labels, annotations, ServiceAccount and pull Secrets for the pods of all members, with or \
                 without an application. Values set here replace those in template.""") Pods pods,
         @JsonPropertyDescription("""
-                Agents in other namespaces. If not set, only pods in the namespace of the cluster can use \
-                it.""") Agents agents,
+                Agents, also those in other namespaces. If not set, only pods in the namespace of the \
+                cluster can use it.""") Agents agents,
         @JsonPropertyDescription("""
                 If true, all pods are stopped, also those of the application in template. The volumes are \
                 kept, and certificates are still renewed. A change of the voters is completed \

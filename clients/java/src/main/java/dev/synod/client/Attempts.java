@@ -22,9 +22,10 @@ final class Attempts<Q, R> {
     private final Function<Request, Q> maker;
     private final Kind kind;
     private final @Nullable RequestWindow window;
-    private final long deadlineNanos;
+    private final long budgetNanos;
     private final Backoff backoff = new Backoff();
     private final CompletableFuture<R> result = new CompletableFuture<>();
+    private volatile long deadlineNanos;
     private volatile long id;
     private volatile @Nullable CompletableFuture<R> call;
     private volatile boolean maybeApplied;
@@ -49,7 +50,7 @@ final class Attempts<Q, R> {
         this.kind = kind;
         this.window = window;
         this.maker = maker;
-        deadlineNanos = budgetNanos == Long.MAX_VALUE ? Long.MAX_VALUE : client.time().nanos() + budgetNanos;
+        this.budgetNanos = budgetNanos;
     }
 
     static <Q, R> CompletableFuture<R> read(Client client, MethodDescriptor<Q, R> method, Q request) {
@@ -86,11 +87,27 @@ final class Attempts<Q, R> {
             }
         });
         client.link().track(result);
-        begin();
+        if (client.link().startup().isOver()) {
+            begin();
+        } else {
+            beginAfterStartup();
+        }
         return result;
     }
 
+    private void beginAfterStartup() {
+        Context asked = Context.current();
+        Futures.whenDone(client.link().startup().over(), (none, failure) -> {
+            if (failure == null) {
+                asked.run(this::begin);
+            } else {
+                result.completeExceptionally(Client.bare(failure));
+            }
+        });
+    }
+
     private void begin() {
+        deadlineNanos = budgetNanos == Long.MAX_VALUE ? Long.MAX_VALUE : client.time().nanos() + budgetNanos;
         if (window == null) {
             attempt(0);
         } else {

@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.api.AgentStartup;
 import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.Request;
@@ -15,6 +16,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -54,7 +56,8 @@ public final class Coordination implements AutoCloseable {
     /**
      * Connects to the sidecar with the settings from the environment, and waits until the sidecar is ready.
      * The variables are {@code SYNOD_ENDPOINT} ({@code 127.0.0.1:7400} by default, or {@code unix:///path}),
-     * {@code SYNOD_NAMESPACE} ({@code default}) and {@code SYNOD_TOKEN_FILE} (none).
+     * {@code SYNOD_NAMESPACE} ({@code default}) and {@code SYNOD_TOKEN_FILE} (none). In a pod with
+     * {@code synod.dev/wait: readiness}, it first waits for the start of the agent, for at most 300 s.
      *
      * @throws CoordinationException if the sidecar was not ready within 30 s, or refused the client
      */
@@ -82,6 +85,7 @@ public final class Coordination implements AutoCloseable {
             throw new IllegalStateException(
                     "this call needs a session, but the client was built withoutSession()");
         }
+        Client.awaitBriefly(client.link().startup().over(), false); // before the lock, which close() needs
         renewing.lock();
         try {
             Session now = session;
@@ -275,6 +279,7 @@ public final class Coordination implements AutoCloseable {
         private final Map<String, String> labels = new LinkedHashMap<>();
         private boolean withSession = true;
         private Time time = Time.SYSTEM;
+        private @Nullable AgentStartup startup;
 
         private Builder() {
             String file = environment("SYNOD_TOKEN_FILE", "");
@@ -373,6 +378,11 @@ public final class Coordination implements AutoCloseable {
             return this;
         }
 
+        Builder startup(AgentStartup other) {
+            startup = other;
+            return this;
+        }
+
         Builder time(Time other) {
             time = other;
             return this;
@@ -381,18 +391,19 @@ public final class Coordination implements AutoCloseable {
         /** Connects, and waits until the sidecar is ready and the session is guaranteed. */
         public Coordination connect() {
             Coordination made = connectLazily();
-            if (withSession) {
-                try {
+            try {
+                Client.awaitBriefly(made.client.link().startup().over(), false);
+                if (withSession) {
                     made.firstSession();
-                } catch (RuntimeException | Error failed) {
-                    boolean absent = channel == null && !made.client.link().isConnected();
-                    made.close();
-                    if (absent && failed instanceof CoordinationException late
-                            && late.status() == Status.Code.DEADLINE_EXCEEDED) {
-                        throw Failures.noSidecar(late, endpoint);
-                    }
-                    throw failed;
                 }
+            } catch (RuntimeException | Error failed) {
+                boolean absent = channel == null && !made.client.link().isConnected();
+                made.close();
+                if (absent && failed instanceof CoordinationException late
+                        && late.status() == Status.Code.DEADLINE_EXCEEDED) {
+                    throw Failures.noSidecar(late, endpoint);
+                }
+                throw failed;
             }
             return made;
         }
@@ -409,10 +420,13 @@ public final class Coordination implements AutoCloseable {
             }
             Names.checked("namespace", namespace, "");
             List<Supplier<ManagedChannel>> endpoints = connections();
+            AgentStartup agent = Objects.requireNonNullElseGet(startup,
+                    () -> channel == null ? AgentStartup.of(endpoint, "SYNOD_ENDPOINT") : AgentStartup.OVER);
             Loop loop = new Loop();
             Bearer token = tokenFile == null ? null : new Bearer(tokenFile, time);
             Client client = new Client(new Link(endpoints, channel == null, token, loop, time), loop,
                     new Callbacks(), time, namespace, Times.nanos(callTimeout), new OwnSessions());
+            client.link().waitFor(agent);
             Session.Settings settings =
                     withSession ? new Session.Settings(ttl, grace, identity, Map.copyOf(labels)) : null;
             var streams = new HoldStreams(client, new HoldStreams.Settings(endpoints, channel == null, token,

@@ -43,6 +43,7 @@ final class Jobs {
 
     /** Waits for a run; see {@link Job#awaitRun}, and with {@code once} {@link Job#dueRun}. */
     Optional<Run> next(JobSpec spec, boolean once) throws InterruptedException {
+        Client.await(client.link().startup().over());
         long beganNanos = client.time().nanos();
         long connectNanos = streams.settings.connectNanos();
         boolean wasRefused = false;

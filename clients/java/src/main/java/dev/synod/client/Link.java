@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.api.AgentStartup;
 import dev.synod.api.ClientSockets;
 import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.ErrorReason;
@@ -54,6 +55,7 @@ final class Link implements AutoCloseable {
     private final Loop loop;
     private final Time time;
     private final OpenCalls open = new OpenCalls();
+    private volatile Startup startup = new Startup(AgentStartup.OVER);
     private int endpoint;
     private volatile Connection current;
     /** The previous connection. Its calls continue until the next one has taken over. */
@@ -108,6 +110,15 @@ final class Link implements AutoCloseable {
                 ClientInterceptors.intercept(managed, MetadataUtils.newAttachHeadersInterceptor(resumes));
         return new Connection(managed,
                 token == null ? channel : ClientInterceptors.intercept(channel, token));
+    }
+
+    /** Makes calls wait for this agent. Call it before the first one. */
+    void waitFor(AgentStartup agent) {
+        startup = new Startup(agent);
+    }
+
+    Startup startup() {
+        return startup;
     }
 
     /** Returns the channel for stubs. */
@@ -329,6 +340,7 @@ final class Link implements AutoCloseable {
     /** Ends all running calls and the connection. */
     @Override
     public void close() {
+        startup.close();
         open.end(Link::clientClosed);
         ManagedChannel managed;
         synchronized (this) {

@@ -13,6 +13,7 @@ import dev.synod.operator.sources.StoredBinding;
 import dev.synod.spec.inject.Agent;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.InjectionException;
+import dev.synod.spec.inject.Wait;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,7 +169,13 @@ public final class AgentLookup {
         return new Agent(new Agent.Binding(name), granted.image(),
                 new Agent.Ports(ports.api(), ports.http(), ports.probes(),
                         Objects.requireNonNullElse(ports.zookeeper(), 0)),
-                "", new Agent.Resources(asked.resources().requests(), asked.resources().limits()), arguments);
+                "", new Agent.Resources(asked.resources().requests(), asked.resources().limits()), arguments)
+                .withWait(waitOf(asked.podWait() == null ? granted.podWait() : asked.podWait()));
+    }
+
+    /** A value that only a newer definition allows is treated as missing. */
+    private static @Nullable Wait waitOf(@Nullable String field) {
+        return field == null ? null : Wait.parse(field).orElse(null);
     }
 
     /** The agent for the pods that name a cluster, with the desired image of that cluster. */
@@ -186,6 +193,6 @@ public final class AgentLookup {
                 image,
                 new Agent.Ports(ports.api(), ports.http(), ports.probes(),
                         Objects.requireNonNullElse(ports.zookeeper(), 0)),
-                "", Agent.Resources.NONE, List.of());
+                "", Agent.Resources.NONE, List.of()).withWait(waitOf(cluster.allowed().podWait()));
     }
 }

@@ -193,7 +193,8 @@ final class BindingPass {
                 cluster.names().members(ports.peers()),
                 Objects.requireNonNullElse(binding.getSpec().agent().synodNamespace(), sharedNamespace),
                 new CoordinationBindingStatus.Ports(ports.api(), ports.http(), ports.probes(),
-                        ports.zookeeper()));
+                        ports.zookeeper()),
+                cluster.allowed().podWait());
     }
 
     private Result waiting(Condition allowed, String reason, String message) {

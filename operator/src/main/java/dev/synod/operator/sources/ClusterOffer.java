@@ -56,6 +56,7 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
     public boolean servesLike(ClusterOffer other) {
         return uid.equals(other.uid) && ports.equals(other.ports) && Objects.equals(image, other.image)
                 && Objects.equals(agentNamespace, other.agentNamespace)
+                && Objects.equals(allowed.podWait(), other.allowed.podWait())
                 && Objects.equals(tooOld, other.tooOld);
     }
 

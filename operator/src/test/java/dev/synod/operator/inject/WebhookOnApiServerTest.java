@@ -416,7 +416,7 @@ final class WebhookOnApiServerTest {
                 pod("same"), "CoordinationBinding same is not ready",
                 pod("minimal") + "  hostNetwork: true", "a pod with hostNetwork cannot have an agent",
                 pod("minimal").replace("name: p,", "name: p, annotations: {synod.dev/wait: leader},"),
-                "the annotation synod.dev/wait is 'leader'; allowed: member or none")
+                "the annotation synod.dev/wait is 'leader'; allowed: member, readiness or none")
                 .forEach((pod, reason) -> assertThat(tried(pod).err().lines()).singleElement().asString()
                         .contains("denied the request", reason));
     }

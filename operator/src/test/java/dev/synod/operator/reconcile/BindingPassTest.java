@@ -120,6 +120,17 @@ final class BindingPassTest {
     }
 
     @Test
+    void aBindingFollowsAChangeOfHowThePodsOfItsClusterWait() {
+        CoordinationCluster before = kept("{namespace: billing}");
+        CoordinationCluster after = Serialization.unmarshal(
+                Serialization.asJson(before).replace("\"allow\":", "\"wait\":\"readiness\",\"allow\":"),
+                CoordinationCluster.class);
+
+        assertThat(ClusterOffer.of(before).servesLike(ClusterOffer.of(after))).isFalse();
+        assertThat(Objects.requireNonNull(pass(after).agent()).podWait()).isEqualTo("readiness");
+    }
+
+    @Test
     void aClusterThatDoesNotAllowTheNamespaceLooksLikeNoCluster() {
         CoordinationCluster cluster = kept("{namespace: other, name: billing}");
         api.requests.clear();

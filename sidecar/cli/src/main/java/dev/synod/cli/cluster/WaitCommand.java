@@ -77,7 +77,7 @@ public final class WaitCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         seen = "the sidecar at " + options.endpoint() + " is not ready";
-        try (SidecarConnection sidecar = options.open()) {
+        try (SidecarConnection sidecar = options.openAtOnce()) {
             sidecar.prepare();
             long until = System.nanoTime() + options.timeout().toNanos();
             while (!isReached(sidecar)) {

@@ -7,12 +7,14 @@ import dev.synod.cli.command.Input;
 import dev.synod.cli.command.Version;
 import dev.synod.spec.AccessRule;
 import dev.synod.spec.inject.Agent;
+import dev.synod.spec.inject.Wait;
 import dev.synod.spec.schema.Quantities;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -116,6 +118,13 @@ public final class InjectCommand implements Callable<Integer> {
                     operator before release 0.3.0, pods start only with this option.""")
     private String namespace = "";
 
+    @Option(names = "--wait", paramLabel = "MODE",
+            description = """
+                    The default of the annotation synod.dev/wait: member, readiness or none. With readiness, \
+                    the application starts at once, and the pod becomes ready when its agent has \
+                    connected.""")
+    private String wait = "";
+
     @Option(names = "--cpu-request", paramLabel = "QUANTITY",
             description = "The CPU request of the agent; default 20m.")
     private String cpuRequest = "";
@@ -168,7 +177,14 @@ public final class InjectCommand implements Callable<Integer> {
         return new Agent(binding.isEmpty() ? cluster() : binding(), image, ports, namespace,
                 new Agent.Resources(quantities("request", cpuRequest, memoryRequest),
                         quantities("limit", cpuLimit, memoryLimit)),
-                List.of());
+                List.of()).withWait(usualWait());
+    }
+
+    private @Nullable Wait usualWait() {
+        return isGiven("--wait")
+                ? Wait.parse(wait)
+                        .orElseThrow(() -> usage("--wait is %s; allowed: %s".formatted(wait, Wait.ALLOWED)))
+                : null;
     }
 
     private Agent.Source binding() {

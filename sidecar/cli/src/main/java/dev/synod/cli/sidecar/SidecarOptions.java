@@ -64,8 +64,14 @@ public final class SidecarOptions {
         return timeout;
     }
 
-    /** Connects when it is first used. */
+    /** Waits if the agent of this pod is still starting. The result connects when it is first used. */
     public SidecarConnection open() {
+        StartingAgent.await(endpoint(), "SYNOD_ENDPOINT");
+        return openAtOnce();
+    }
+
+    /** Like {@link #open}, for a command whose timeout also limits the wait for the agent. */
+    public SidecarConnection openAtOnce() {
         return new SidecarConnection(endpoint(), tokenFile(), timeout());
     }
 

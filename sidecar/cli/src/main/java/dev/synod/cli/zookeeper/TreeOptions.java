@@ -3,6 +3,7 @@ package dev.synod.cli.zookeeper;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.sidecar.StartingAgent;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.access.TokenFile;
@@ -69,6 +70,9 @@ final class TreeOptions {
     }
 
     TreeClient open() {
+        if (server == null) {
+            StartingAgent.await(System.getenv().getOrDefault("SYNOD_ZOOKEEPER", SERVER), "SYNOD_ZOOKEEPER");
+        }
         String token = token();
         if (token != null && address().hosts().stream().allMatch(HostPort::isLoopback)) {
             try {

@@ -200,6 +200,9 @@ spec:
                     x-kubernetes-list-map-keys:
                     - "namespace"
                     x-kubernetes-list-type: "map"
+                  wait:
+                    pattern: "^(member|readiness|none)$"
+                    type: "string"
                 type: "object"
               backup:
                 properties:

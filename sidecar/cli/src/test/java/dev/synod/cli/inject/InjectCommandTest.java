@@ -225,6 +225,16 @@ final class InjectCommandTest {
     }
 
     @Test
+    void anApplicationMayStartBeforeItsAgentHasConnected() throws IOException {
+        String injected = inject(POD, "--wait", "readiness").out();
+
+        assertThat(injected).contains("readinessProbe", "SYNOD_STARTUP_URL").doesNotContain("startupProbe");
+        assertThat(inject(injected, "--wait", "readiness").out()).isEqualTo(injected);
+        assertThat(load(inject(injected).out())).isEqualTo(load(inject(POD).out()));
+        assertThat(inject(POD, "--wait", "").err()).contains("allowed: member, readiness or none");
+    }
+
+    @Test
     void theAgentCanInheritTheSeccompProfileOfItsPod() throws IOException {
         String injected = inject(annotated("synod.dev/agent-seccomp: RuntimeDefault")).out();
         assertThat(injected).contains("seccompProfile");
@@ -238,7 +248,7 @@ final class InjectCommandTest {
                 POD + "  hostNetwork: true\n", "a pod with hostNetwork cannot have an agent",
                 POD.replace("name: other", "name: synod"), "rename your container",
                 POD + "  volumes: [{name: synod-tls}]\n", "rename your volume",
-                annotated("synod.dev/wait: leader"), "is 'leader'; allowed: member or none",
+                annotated("synod.dev/wait: leader"), "is 'leader'; allowed: member, readiness or none",
                 annotated("synod.dev/agent-seccomp: none"), "is 'none'; allowed: RuntimeDefault or inherit",
                 annotated("synod.dev/agent-cpu: '1'"), "synod.dev/agent-cpu is unknown",
                 annotated("synod.dev/agent-memory-limit: 1GB"), "is '1GB'; allowed: a quantity",

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of an agent.
@@ -15,18 +16,24 @@ import java.util.stream.IntStream;
  * @param resources quantities that replace the defaults; annotations of the pod replace these
  * @param arguments additional flags of the sidecar, each as {@code --name=value}
  * @param version the version that members with this image report; empty if it is unknown
+ * @param usualWait how pods without an annotation wait for it; null for the default of the annotation
  */
 public record Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
-        List<String> arguments, String version) {
+        List<String> arguments, String version, @Nullable Wait usualWait) {
     /** An agent whose version is unknown. */
     public Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
             List<String> arguments) {
-        this(source, image, ports, synodNamespace, resources, arguments, "");
+        this(source, image, ports, synodNamespace, resources, arguments, "", null);
     }
 
     /** Returns the same with a known version. */
     public Agent withVersion(String reported) {
-        return new Agent(source, image, ports, synodNamespace, resources, arguments, reported);
+        return new Agent(source, image, ports, synodNamespace, resources, arguments, reported, usualWait);
+    }
+
+    /** Returns the same with another way to wait, or with the default for null. */
+    public Agent withWait(@Nullable Wait other) {
+        return new Agent(source, image, ports, synodNamespace, resources, arguments, version, other);
     }
 
     /** The tag counts only if no member reports a version, as for {@code synodctl inject}. */
@@ -37,7 +44,7 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
 
     /** Returns the same with another image. */
     public Agent withImage(String other) {
-        return new Agent(source, other, ports, synodNamespace, resources, arguments);
+        return new Agent(source, other, ports, synodNamespace, resources, arguments, "", usualWait);
     }
 
     /** How an agent finds its cluster. All objects are in the namespace of the pod. */

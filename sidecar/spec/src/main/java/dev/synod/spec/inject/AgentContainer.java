@@ -19,6 +19,13 @@ final class AgentContainer {
      * 0.3.0 pass /healthz/started at once, but they ignore this query, and so wait until they are ready.
      */
     private static final String REACHED = "/healthz/ready?or=started";
+    /**
+     * So many failures take more than eleven days. A pod that was ready stays so, also if its agent answers
+     * late, or is of a release before 0.3.0 and has lost its members.
+     */
+    private static final int NEVER_UNREADY = 1_000_000;
+    /** Without a startup probe, only this delay keeps the liveness probe from ending a slow start. */
+    private static final int START_SECONDS_MAX = 300;
     /** The user of the image. */
     private static final int USER = 65_532;
     /** Flags that the agent has only with some settings. */
@@ -47,7 +54,7 @@ final class AgentContainer {
         writeNamespace(container);
         Fields.put(Fields.createdList(container, "ports"),
                 Fields.of("name", AgentPod.PROBES_PORT, "containerPort", probes));
-        writeProbes(container, probes, annotations);
+        writeProbes(container, probes, annotations.waitFor(agent));
         boolean isNew = container.putIfAbsent("resources", resources.defaults()) == null;
         annotations.resize(Fields.createdObject(container, "resources"), agent.resources(),
                 isNew && resources.isGuaranteed());
@@ -84,20 +91,45 @@ final class AgentContainer {
     static void repair(Map<String, Object> container, Agent agent, PodAnnotations annotations,
             boolean behindProxy) throws InjectionException {
         container.put("restartPolicy", "Always"); // webhooks with old libraries drop this field
-        if (!behindProxy) {
-            writeProbes(container, agent.ports().probes(), annotations);
+        Wait wait = annotations.waitFor(agent);
+        if (!behindProxy && wait != Wait.READINESS) { // without a startup probe, every proxy can start
+            writeProbes(container, agent.ports().probes(), wait);
         }
     }
 
-    /** There is no readiness probe: a lost quorum must not remove applications from their Services. */
-    private static void writeProbes(Map<String, Object> container, int port, PodAnnotations annotations)
-            throws InjectionException {
-        container.put("startupProbe", Fields.of(
-                "httpGet", Fields.of("path", annotations.waitsForMember() ? REACHED : LIVE, "port", port),
-                "periodSeconds", 1, "failureThreshold", 3_600));
+    /** No probe fails without a quorum, because that must not remove applications from their Services. */
+    private static void writeProbes(Map<String, Object> container, int port, Wait wait) {
         // A starved agent answers late, and its restart would end the locks of its application.
-        container.put("livenessProbe",
-                Fields.of("httpGet", Fields.of("path", LIVE, "port", port), "timeoutSeconds", 10));
+        Map<String, Object> liveness = Fields.of("httpGet", get(LIVE, port), "timeoutSeconds", 10);
+        if (wait == Wait.READINESS) {
+            container.remove("startupProbe"); // the kubelet would start the next container only after it
+            container.put("readinessProbe", Fields.of("httpGet", get(REACHED, port), "periodSeconds", 1,
+                    "timeoutSeconds", 10, "failureThreshold", NEVER_UNREADY));
+            liveness.put("initialDelaySeconds", START_SECONDS_MAX);
+        } else {
+            if (decidesReadiness(container)) {
+                container.remove("readinessProbe");
+            }
+            container.put("startupProbe",
+                    Fields.of("httpGet", get(wait == Wait.MEMBER ? REACHED : LIVE, port),
+                            "periodSeconds", 1, "failureThreshold", 3_600));
+        }
+        container.put("livenessProbe", liveness);
+    }
+
+    private static Map<String, Object> get(String path, int port) {
+        return Fields.of("path", path, "port", port);
+    }
+
+    /** Whether an existing agent was written for {@link Wait#READINESS}. A mesh may have changed the path. */
+    static boolean decidesReadiness(Map<String, Object> container) {
+        return Fields.text(container.get("readinessProbe"), "failureThreshold")
+                .equals(Integer.toString(NEVER_UNREADY));
+    }
+
+    /** The address that tells the clients in the pod when their agent has reached a member. */
+    static String startupUrl(Agent.Ports ports) {
+        return "http://127.0.0.1:" + ports.probes() + REACHED;
     }
 
     /** Every release knows these flags, except that release 0.1.0 does not serve ZooKeeper's protocol. */

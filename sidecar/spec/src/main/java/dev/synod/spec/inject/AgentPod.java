@@ -23,6 +23,7 @@ public final class AgentPod {
     /** An annotation from the webhook: a digest of the agent as it was written. */
     private static final String INJECTED = "synod.dev/injected";
     static final String NAMESPACE = "SYNOD_NAMESPACE";
+    private static final String STARTUP_URL = "SYNOD_STARTUP_URL";
     /** Not SYNOD_POD_ADDRESS, which would change the address that clients of ZooKeeper have. */
     private static final String PROBED_ADDRESS = "SYNOD_POD_PROBES_ADDRESS";
     private static final String NO_NAMESPACE = """
@@ -129,7 +130,8 @@ public final class AgentPod {
                 ? Map.of()
                 : variables(AgentContainer.ports(sidecar), agent.synodNamespace().isEmpty()
                         ? ""
-                        : Fields.text(Fields.named(Fields.list(sidecar, "env"), NAMESPACE), "value"));
+                        : Fields.text(Fields.named(Fields.list(sidecar, "env"), NAMESPACE), "value"),
+                        AgentContainer.decidesReadiness(sidecar));
         List<String> previousSources = Fields.list(sidecar, "envFrom").stream().map(AgentPod::configMap)
                 .filter(name -> name.endsWith(Agent.Cluster.SUFFIX) || name.endsWith(Agent.Binding.SUFFIX))
                 .toList();
@@ -149,7 +151,9 @@ public final class AgentPod {
             AgentContainer.write(sidecar, agent, annotations, resources,
                     Fields.text(spec.get("securityContext"), "runAsUser").equals("0"));
         }
-        Map<String, String> variables = variables(agent.ports(), agent.synodNamespace());
+        Map<String, String> variables =
+                variables(agent.ports(), agent.synodNamespace(),
+                        annotations.waitFor(agent) == Wait.READINESS);
         boolean withoutNamespace = false;
         for (Map<String, Object> container : applications) {
             setVariables(container, previous, variables);
@@ -158,7 +162,8 @@ public final class AgentPod {
             withoutNamespace |= !follows && !own;
         }
         // In the container of the agent, synodctl needs only the values that are not its defaults.
-        variables.entrySet().removeAll(variables(Agent.Ports.DEFAULT, "").entrySet());
+        variables.entrySet().removeAll(variables(Agent.Ports.DEFAULT, "", false).entrySet());
+        variables.remove(STARTUP_URL);
         setVariables(sidecar, previous, variables);
         setSource(sidecar, previousSources, agent, follows || agent.source() instanceof Agent.Binding
                 || (agent.synodNamespace().isEmpty() && !previousSources.isEmpty()));
@@ -211,7 +216,7 @@ public final class AgentPod {
         }
     }
 
-    private static Map<String, String> variables(Agent.Ports ports, String namespace) {
+    private static Map<String, String> variables(Agent.Ports ports, String namespace, boolean startsEarly) {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("SYNOD_ENDPOINT", "127.0.0.1:" + ports.api());
         variables.put("SYNOD_HTTP_ENDPOINT", "127.0.0.1:" + ports.http());
@@ -220,6 +225,9 @@ public final class AgentPod {
         }
         if (!namespace.isEmpty()) {
             variables.put(NAMESPACE, namespace);
+        }
+        if (startsEarly) {
+            variables.put(STARTUP_URL, AgentContainer.startupUrl(ports));
         }
         return variables;
     }

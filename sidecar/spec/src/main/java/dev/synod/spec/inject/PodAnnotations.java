@@ -4,6 +4,7 @@ import dev.synod.spec.schema.Quantities;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -29,16 +30,16 @@ final class PodAnnotations {
         }
     }
 
-    /** Whether the application starts only after the agent has reached a member. */
-    boolean waitsForMember() throws InjectionException {
-        // A server with jobs works without members, but one with an election does not.
-        String usual = hasJobs() && !annotations.containsKey(LeaderInjection.ELECTION) ? "none" : "member";
-        String wait = annotations.containsKey(WAIT) ? Fields.text(annotations, WAIT) : usual;
-        if (!wait.equals("member") && !wait.equals("none")) {
-            throw new InjectionException(
-                    "the annotation %s is '%s'; allowed: member or none".formatted(WAIT, wait));
+    /** How the pod waits for this agent. */
+    Wait waitFor(Agent agent) throws InjectionException {
+        if (annotations.containsKey(WAIT)) {
+            String text = Fields.text(annotations, WAIT);
+            return Wait.parse(text).orElseThrow(() -> new InjectionException(
+                    "the annotation %s is '%s'; allowed: %s".formatted(WAIT, text, Wait.ALLOWED)));
         }
-        return wait.equals("member");
+        // A server with jobs works without members, but one with an election does not.
+        boolean onlyJobs = hasJobs() && !annotations.containsKey(LeaderInjection.ELECTION);
+        return Objects.requireNonNullElse(agent.usualWait(), onlyJobs ? Wait.NONE : Wait.MEMBER);
     }
 
     /** Whether the agent names a seccomp profile. The constraint anyuid of OpenShift forbids every one. */

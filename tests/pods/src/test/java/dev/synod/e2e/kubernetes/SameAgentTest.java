@@ -56,10 +56,12 @@ final class SameAgentTest {
                 metadata: {name: orders, namespace: shop}
                 spec:
                   voters: {replicas: 5}
+                  agents: {wait: readiness}
                   sidecar: {ports: {api: 7500, peers: 7501, http: 7504, probes: 7503, zookeeper: 2181}}
                 status: {clusterId: 42723653-bc57-4ce6-8b4e-d23b1ebccf23, image: registry.example/sidecar:1}
                 """, CoordinationCluster.class))),
-                "--cluster orders --voters 5 --peers-port 7501 --image registry.example/sidecar:1" + PORTS);
+                "--cluster orders --voters 5 --peers-port 7501 --image registry.example/sidecar:1" + PORTS
+                        + " --wait readiness");
     }
 
     @Test
@@ -68,12 +70,13 @@ final class SameAgentTest {
                 metadata: {name: orders, namespace: billing}
                 spec:
                   cluster: {namespace: platform, name: shared}
-                  agent: {resources: {limits: {cpu: "1"}}}
+                  agent: {resources: {limits: {cpu: "1"}}, wait: none}
                 status:
                   agent:
                     image: registry.example/sidecar:1
+                    wait: readiness
                     ports: {api: 7500, http: 7504, probes: 7503, zookeeper: 2181}
                 """, CoordinationBinding.class)),
-                "--binding orders --cpu-limit 1 --image registry.example/sidecar:1" + PORTS);
+                "--binding orders --cpu-limit 1 --wait none --image registry.example/sidecar:1" + PORTS);
     }
 }
