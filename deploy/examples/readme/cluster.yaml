@@ -4,4 +4,4 @@
 apiVersion: synod.dev/v1alpha1
 kind: CoordinationCluster
 metadata: {name: shared}
-spec: {voters: {replicas: 3}}
+spec: {voters: {replicas: 3}, agents: {wait: readiness}}

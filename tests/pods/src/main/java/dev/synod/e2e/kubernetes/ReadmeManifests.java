@@ -9,6 +9,7 @@ public final class ReadmeManifests {
     /** The input for {@link Nginx#CREATE}: the server answers with the name of its pod. */
     public static final String SERVER = Nginx.configuration("location / { return 200 $hostname; }");
 
+    private static final String WAIT = ", agents: {wait: readiness}";
     private static final String NGINX =
             "'%s', imagePullPolicy: Never, %s".formatted(Nginx.IMAGE, Nginx.CONTAINER);
 
@@ -22,6 +23,12 @@ public final class ReadmeManifests {
     /** The cluster {@code shared}. */
     public String cluster() {
         return manifest(0);
+    }
+
+    /** The same cluster, whose pods wait for their agents as they do by default. */
+    public String clusterWithDefaultWait() {
+        assertThat(cluster()).contains(WAIT);
+        return cluster().replace(WAIT, "");
     }
 
     /** The Deployment {@code shop} with the job {@code report}. */

@@ -52,7 +52,7 @@ final class CopiesAndDeletionsScenario extends InstalledScenario {
     void install() {
         type(INSTALL + " --set replicas=1 && kubectl create namespace platform");
         type("kubectl create namespace " + TEAM);
-        apply(PLATFORM, readme.cluster());
+        apply(PLATFORM, readme.clusterWithDefaultWait());
         kubectl(PLATFORM, """
                 patch coordinationcluster shared --type=merge \
                 -p '{"spec": {"agents": {"allow": [{"namespace": "billing"}]}}}'""");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.InstalledScenario;
 import dev.synod.e2e.kubernetes.Page;
+import dev.synod.e2e.kubernetes.ReadmeManifests;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
@@ -48,7 +49,7 @@ final class OutageScenario extends InstalledScenario {
         List<String> manifests = new Page(Terminal.TREE.resolve("README.md")).manifests();
         type(INSTALL + " && kubectl create namespace platform");
         type("kubectl config set-context --current --namespace=platform");
-        apply(manifests.getFirst());
+        apply(new ReadmeManifests().clusterWithDefaultWait());
         type("kubectl wait --for=condition=Ready coordinationcluster/shared --timeout=5m");
         type("kubectl create secret generic jobs --from-literal=token=" + UUID.randomUUID());
         apply(manifests.get(1).replace("/jobs/report", "/?ms=40000 header=Token:${secret:jobs/token}")

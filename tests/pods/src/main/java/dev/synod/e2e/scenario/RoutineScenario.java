@@ -13,6 +13,7 @@ import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.PodView;
+import dev.synod.e2e.kubernetes.ReadmeManifests;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
@@ -110,7 +111,7 @@ final class RoutineScenario extends InstalledScenario {
     }
 
     private void createCluster() {
-        apply(manifests.getFirst().replace("spec: {", "spec: {scheduling: {%s}, "
+        apply(new ReadmeManifests().clusterWithDefaultWait().replace("spec: {", "spec: {scheduling: {%s}, "
                 .formatted(AddedNodes.PLACEMENT.strip().replace("\n", ", "))));
         type("kubectl wait --for=condition=Ready coordinationcluster/shared --timeout=4m");
     }
