@@ -42,6 +42,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: SYNOD_POD_FILES
+              value: /etc/synod/pod
           ports:
             - name: synod-probes
               containerPort: 7403
@@ -74,10 +76,22 @@ spec:
             - name: synod-tls
               mountPath: /etc/synod/tls
               readOnly: true
+            - name: synod-pod
+              mountPath: /etc/synod/pod
+              readOnly: true
       volumes:
         - name: synod-tls
           secret:
             secretName: minimal-client
+        - name: synod-pod
+          downwardAPI:
+            items:
+              - path: candidate
+                fieldRef:
+                  fieldPath: metadata.labels['synod.dev/agent-of']
+              - path: not-ready
+                fieldRef:
+                  fieldPath: metadata.annotations['synod.dev/not-ready']
       containers:
         - name: app
           image: synod/sidecar:0.9.0-SNAPSHOT # replace this by the image of your application

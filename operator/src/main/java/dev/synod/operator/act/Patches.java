@@ -1,5 +1,6 @@
 package dev.synod.operator.act;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.operator.model.AppImages;
 import dev.synod.operator.model.Names;
@@ -21,6 +22,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes single fields of objects that others created. Each patch contains the UID of its object, so the API
@@ -93,6 +95,14 @@ public final class Patches {
                         "spec", Map.of("activeDeadlineSeconds", 1)));
             }
         }
+    }
+
+    /** Sets an annotation of a pod that may be gone, or removes it if the value is null. */
+    public void podAnnotation(ObjectMeta pod, String name, @Nullable String value) {
+        // A map would lose a null.
+        ObjectNode metadata = JsonNodeFactory.instance.objectNode().put("uid", pod.getUid());
+        metadata.putObject("annotations").put(name, value);
+        mergeUnlessGone(pod, Map.of("metadata", metadata));
     }
 
     void annotation(HasMetadata object, String name, String value) {

@@ -3,6 +3,7 @@ package dev.synod.operator.leader;
 import dev.synod.operator.api.Summary;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.LeaderInjection;
+import dev.synod.spec.inject.PodFilesVolume;
 import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -22,11 +23,10 @@ import java.util.Set;
  * @param port the probe port of its agent
  * @param labelled whether it has the leader's label
  * @param cost its deletion cost; empty if it has none
- * @param marked whether it has the annotation that says that it is not ready
  */
 record CandidatePod(Group group, String name, String uid, String version, String address, int port,
-        boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features,
-        boolean marked) implements Summary {
+        boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features)
+        implements Summary {
     /** A ReplicaSet deletes the pods with the lowest value first. */
     static final String COST = "controller.kubernetes.io/pod-deletion-cost";
     /** An unusual value, so that the operator recognizes its own, and leaves those of users alone. */
@@ -69,7 +69,7 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 shortened(annotations.getOrDefault(COST, "")),
                 status.getConditions().stream()
                         .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
-                pod.isMarkedForDeletion(), features(pod), annotations.containsKey(LeaderInjection.NOT_READY));
+                pod.isMarkedForDeletion(), features(pod));
     }
 
     private static Set<Feature> features(Pod pod) {
@@ -80,7 +80,9 @@ record CandidatePod(Group group, String name, String uid, String version, String
         if ("true".equals(pod.getMetadata().getAnnotations().get(LeaderInjection.ROUTE))) {
             features.add(Feature.ROUTE);
         }
-        if (pod.getSpec().getVolumes().stream().anyMatch(it -> LeaderInjection.VOLUME.equals(it.getName()))) {
+        if (features.contains(Feature.GATE)
+                && pod.getSpec().getVolumes().stream()
+                        .anyMatch(it -> PodFilesVolume.NAME.equals(it.getName()))) {
             features.add(Feature.HANDOVER);
         }
         return features;

@@ -222,8 +222,6 @@ public final class LeaderLabels implements AutoCloseable {
             each.handOverIfLasting(rule.shouldHandOver(each.pod), nowNanos);
             each.warnIfLasting(rule.problem(each.pod).orElse(null), nowNanos);
         }
-        rule.wronglyMarked().stream().findFirst()
-                .ifPresent(pod -> startPatches(group, () -> patch(pod, () -> switchMark(pod))));
         return pods.stream()
                 .filter(each -> each.open == null && nowNanos - each.dueNanos >= 0 && rule.asks(each.pod))
                 .toList();
@@ -276,12 +274,6 @@ public final class LeaderLabels implements AutoCloseable {
                     : "the pod does not lead the election %s, and lost the label %s")
                     .formatted(pod.group().election(), LeaderInjection.LEADER));
         }
-    }
-
-    private void switchMark(CandidatePod pod) {
-        ObjectNode metadata = JsonNodeFactory.instance.objectNode();
-        metadata.putObject("annotations").put(LeaderInjection.NOT_READY, pod.marked() ? null : "true");
-        patches.metadata(pod.reference(), metadata);
     }
 
     private void askToHandOver(CandidatePod pod) {

@@ -17,7 +17,6 @@ import java.util.Optional;
  *   <li>A pod with a route passes its clients to any leader. So it loses the label only after another pod has
  *   got it, and the Service never lacks an endpoint.
  *   <li>A leader that is not ready is asked to hand over if a standby is ready.
- *   <li>A standby that is not ready gets a mark while another pod is ready, and then lets others lead first.
  *   <li>A deleted pod keeps its route open until it is notified that it has no label, or that no pod is left.
  * </ol>
  *
@@ -78,15 +77,6 @@ final class LeaderRule {
         return isLeader(pod) && !pod.ready() && !pod.terminating() && pod.has(Feature.HANDOVER)
                 && answers.keySet().stream()
                         .anyMatch(it -> it.ready() && !it.terminating() && answerOf(it) == Answer.STANDBY);
-    }
-
-    /** The pods that must get or lose the mark. Those that must lose it come first. */
-    List<CandidatePod> wronglyMarked() {
-        boolean isAnyReady = answers.keySet().stream().anyMatch(it -> it.ready() && !it.terminating());
-        return answers.keySet().stream()
-                .filter(pod -> pod.has(Feature.HANDOVER) && !pod.terminating() && !pod.address().isEmpty()
-                        && pod.marked() != (isAnyReady && !pod.ready() && !isLeader(pod)))
-                .sorted(Comparator.comparing(pod -> !pod.marked())).toList();
     }
 
     /** Why the Service does not work, as far as this pod shows it. */

@@ -1,10 +1,12 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.Labels;
+import dev.synod.operator.act.Patches;
 import dev.synod.operator.api.Key;
 import dev.synod.operator.api.Summary;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.model.Names;
+import dev.synod.operator.queue.Turns;
 import dev.synod.operator.sources.Sources;
 import dev.synod.operator.sources.StoredBinding;
 import dev.synod.spec.inject.AgentPod;
@@ -32,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reports the pods that ask for an agent but have none, and those whose agent has no cluster. Both kinds run
- * and are ready, so nothing else shows that their jobs and elections have stopped.
+ * and are ready, so nothing else shows that their jobs and elections have stopped. Its watch also serves
+ * {@link ReadinessMarks}.
  */
 public final class AgentSurvey implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentSurvey.class);
@@ -51,14 +54,15 @@ public final class AgentSurvey implements AutoCloseable {
     private final Sources sources;
     private final List<Watched<User>> watches;
     private final Events events;
+    private final Turns marks;
     private final MultiGauge unserved;
     private final MultiGauge bound;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("synod-agent-survey").factory());
 
     /** @param source the name of the pod's cluster or binding */
-    private record User(String namespace, String name, String uid, String source, boolean hasAgent,
-            boolean hasEnded) implements Summary {
+    record User(String namespace, String name, String uid, String source, boolean hasAgent,
+            boolean hasEnded, ReadinessMarks.Need need) implements Summary {
         static User of(Pod pod) {
             ObjectMeta meta = pod.getMetadata();
             boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF);
@@ -66,7 +70,8 @@ public final class AgentSurvey implements AutoCloseable {
             return new User(meta.getNamespace(), meta.getName(), meta.getUid(),
                     meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""),
                     hasAgent,
-                    pod.isMarkedForDeletion() || "Succeeded".equals(phase) || "Failed".equals(phase));
+                    pod.isMarkedForDeletion() || "Succeeded".equals(phase) || "Failed".equals(phase),
+                    ReadinessMarks.Need.of(pod));
         }
 
         @Override
@@ -106,6 +111,9 @@ public final class AgentSurvey implements AutoCloseable {
                         new Watched<>(scope, "pods without agents", Pod.class,
                                 "%s,!%s,!%s".formatted(AgentPod.INJECT, AgentPod.AGENT_OF, Labels.SET),
                                 summary));
+        this.marks = new Turns("pods", scope.registry(), System::nanoTime);
+        var readiness = new ReadinessMarks(marks, new Patches(scope.client()), watches.getFirst()::get);
+        watches.getFirst().onChange((key, before, after) -> readiness.changed(key, after));
         watches.forEach(Watched::start);
         MeterRegistry registry = scope.registry();
         this.unserved = MultiGauge.builder("coordination.pods.unserved")
@@ -115,8 +123,9 @@ public final class AgentSurvey implements AutoCloseable {
                 .description("1 for the cluster of each binding").register(registry);
     }
 
-    /** Reports regularly while this operator leads. */
+    /** Reports regularly and marks pods while this operator leads. */
     public void start(BooleanSupplier leads) {
+        marks.start(leads);
         var _ = thread.scheduleWithFixedDelay(() -> {
             try {
                 report(leads.getAsBoolean());
@@ -174,6 +183,7 @@ public final class AgentSurvey implements AutoCloseable {
 
     @Override
     public void close() {
+        marks.close();
         thread.shutdown();
         watches.forEach(Watched::close);
     }

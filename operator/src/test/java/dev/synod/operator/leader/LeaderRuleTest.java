@@ -23,8 +23,7 @@ final class LeaderRuleTest {
             boolean labelled = word.contains("*");
             answers.put(new CandidatePod(GROUP, name, name, "1", "pod", 7_403, labelled,
                     labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), word.contains("-"),
-                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of(),
-                    word.contains("!")),
+                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of()),
                     Answer.valueOf(word.replaceAll("\\W", "")));
         }
         return answers;
@@ -92,17 +91,6 @@ final class LeaderRuleTest {
         Map<CandidatePod, Answer> group = group("SILENT LEADING* UNHEALTHY");
         assertThat(group.keySet())
                 .allSatisfy(pod -> assertThat(new LeaderRule(group).problem(pod)).isEmpty());
-    }
-
-    @ParameterizedTest
-    @CsvSource(textBlock = """
-            LEADING*> NONE>? NONE>!,  c b
-            LEADING*> NONE>?! NONE?,  ''
-            LEADING*>? NONE>?!,       b
-            """)
-    void aStandbyIsMarkedOnlyWhileItIsNotReadyAndAnotherPodIs(String text, String changed) {
-        assertThat(new LeaderRule(group(text)).wronglyMarked().stream().map(CandidatePod::name)
-                .collect(Collectors.joining(" "))).isEqualTo(changed);
     }
 
     @ParameterizedTest

@@ -56,7 +56,7 @@ final class QuestionsTest {
                         "a",
                         "a", "1", agent.getInetAddress().getHostAddress(), agent.getLocalPort(), false, "",
                         true,
-                        false, Set.of(), false)).join();
+                        false, Set.of())).join();
             }
         }
 

@@ -21,9 +21,10 @@ final class AgentSurveyTest {
     void onlyTheActiveOperatorReportsTheClusterOfABinding() {
         var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         try (var api = new ScriptedApi()) {
-            api.has("/api/v1/namespaces/shop/pods/web", Serialization.unmarshal(
-                    "metadata: {name: web, namespace: shop, uid: u, labels: {synod.dev/agent-of: team}}",
-                    Pod.class));
+            api.has("/api/v1/namespaces/shop/pods/web", Serialization.unmarshal("""
+                    metadata: {name: web, namespace: shop, uid: u, labels: {synod.dev/agent-of: team}}
+                    spec: {}
+                    """, Pod.class));
             api.has("/apis/synod.dev/v1alpha1/namespaces/shop/coordinationbindings/team",
                     Serialization.unmarshal("""
                             metadata: {name: team, namespace: shop}

@@ -171,6 +171,7 @@ public final class AgentPod {
                 "secret", Fields.of("secretName", agent.source().secret())));
         Fields.createdObject(Fields.createdObject(pod, "metadata"), "labels")
                 .put(AGENT_OF, agent.source().name());
+        PodFilesVolume.write(spec, sidecar, annotations.asksForGate());
         var jobs = new JobsAnnotation(pod, sidecar, agent, isRepeated);
         describePod(sidecar, annotations, isRepeated);
         jobs.erase();

@@ -54,7 +54,6 @@ final class JobsAnnotation {
         arguments.removeIf(it -> String.valueOf(it).startsWith(NAMESPACE_FLAG));
         if (arguments.stream().noneMatch(it -> String.valueOf(it).startsWith("--leader-port="))) {
             LeaderInjection.removeResignHook(agent);
-            LeaderInjection.removePodFiles(spec, agent);
         }
         if (arguments.remove(SECRETS_FLAG + FOLDER)) {
             Fields.list(agent, "volumeMounts").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
@@ -100,9 +99,6 @@ final class JobsAnnotation {
         arguments.add(FLAG + String.join(";", lines).replace("$", "$$"));
         if (hasNamespace) {
             arguments.add(NAMESPACE_FLAG + "$(SYNOD_NAMESPACE)");
-        }
-        if (!annotations.containsKey(LeaderInjection.PORT)) {
-            LeaderInjection.markOriginal(spec, agent);
         }
         mountSecrets(jobs);
         LeaderInjection.addResignHook(agent, ports, JOBS);

@@ -20,14 +20,10 @@ public final class LeaderInjection {
     public static final String LEADER = "synod.dev/leader";
     /** Changing this annotation makes a leader with a gate hand over. */
     public static final String HANDOVER = "synod.dev/handover";
-    /** The operator gives this annotation to a standby that is not ready, while another pod is. */
-    public static final String NOT_READY = "synod.dev/not-ready";
     /** The annotation with the ports of the application, which gives the agent a gate. */
     public static final String PORT = "synod.dev/leader-port";
     /** The annotation that gives the agent a route, if it is {@code true}. */
     public static final String ROUTE = "synod.dev/leader-route";
-    /** The volume in which the agent sees both labels, {@link #HANDOVER} and {@link #NOT_READY}. */
-    public static final String VOLUME = "synod-pod";
 
     private static final String CHECK = "synod.dev/leader-check";
     private static final String TTL = "synod.dev/leader-ttl";
@@ -38,12 +34,8 @@ public final class LeaderInjection {
             List.of(ELECTION, NAMESPACE, PORT, CHECK, TTL, ROUTE, DRAIN, CONNECTIONS, PROTOCOL);
     private static final String PREFIX = "synod.dev/";
 
-    private static final String POD_FILES = "SYNOD_POD_FILES";
     private static final String POD_GRACE = "SYNOD_POD_GRACE";
     private static final long GRACE_SECONDS_MAX = 3_600;
-    private static final String FOLDER = "/etc/synod/pod";
-    /** This file shows a label of the injection. A copy of the pod has no labels, so its file is empty. */
-    private static final String ORIGINAL = "candidate";
     private static final String POD_UID = "SYNOD_POD_UID";
     private static final String POD_ADDRESS = "SYNOD_POD_ADDRESS";
     private static final String RESIGN = "/usr/bin/synod-resign";
@@ -131,10 +123,6 @@ public final class LeaderInjection {
         // Variables, which agents of earlier releases ignore.
         Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_GRACE,
                 "value", Math.min(JobsAnnotation.graceSeconds(spec), GRACE_SECONDS_MAX) + "s"));
-        addPodFiles(spec, agent,
-                List.of(file(ORIGINAL, "labels", CANDIDATE), file("leader", "labels", LEADER),
-                        file("handover", "annotations", HANDOVER),
-                        file("not-ready", "annotations", NOT_READY)));
         for (Map.Entry<String, Integer> own : ownPorts().entrySet()) {
             boolean taken = ports.includes(own.getValue()) || applications.stream()
                     .flatMap(container -> Fields.list(container, "ports").stream())
@@ -151,31 +139,6 @@ public final class LeaderInjection {
                         .add(Fields.of("name", own.getKey(), "containerPort", own.getValue()));
             }
         }
-    }
-
-    /** Lets an agent without a gate notice that its pod is a copy. Agents of earlier releases ignore that. */
-    static void markOriginal(Map<String, Object> spec, Map<String, Object> agent) {
-        addPodFiles(spec, agent, List.of(file(ORIGINAL, "labels", AgentPod.AGENT_OF)));
-    }
-
-    private static void addPodFiles(Map<String, Object> spec, Map<String, Object> agent, List<Object> files) {
-        Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_FILES, "value", FOLDER));
-        Fields.put(Fields.createdList(agent, "volumeMounts"),
-                Fields.of("name", VOLUME, "mountPath", FOLDER, "readOnly", true));
-        Fields.put(Fields.createdList(spec, "volumes"),
-                Fields.of("name", VOLUME, "downwardAPI", Fields.of("items", files)));
-    }
-
-    static void removePodFiles(Map<String, Object> spec, Map<String, Object> agent) {
-        if (Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_FILES))) {
-            Fields.list(agent, "volumeMounts").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
-            Fields.list(spec, "volumes").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
-        }
-    }
-
-    private static Map<String, Object> file(String path, String kind, String name) {
-        return Fields.of("path", path,
-                "fieldRef", Fields.of("fieldPath", "metadata.%s['%s']".formatted(kind, name)));
     }
 
     private Map<String, Integer> ownPorts() {
@@ -225,7 +188,6 @@ public final class LeaderInjection {
         if (removeResignHook(agent)) {
             Fields.list(agent, "env").removeIf(it -> Fields.text(it, "name").equals(POD_ADDRESS));
         }
-        removePodFiles(spec, agent);
         Map<String, Integer> own = LeaderPorts.named(LeaderPorts.COUNT_MAX, true);
         for (Object container : applications) {
             if (Fields.list(container, "ports").removeIf(port -> Fields.text(port, "containerPort")

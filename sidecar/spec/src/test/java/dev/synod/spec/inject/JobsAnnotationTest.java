@@ -66,7 +66,6 @@ final class JobsAnnotationTest {
 
         assertThat(pod.toString()).doesNotContain("jobs", "7406");
         assertThat(pod.toString().contains("synod-resign")).isEqualTo(hasGate);
-        assertThat(pod.toString().contains("synod-pod")).isEqualTo(hasGate);
     }
 
     @ParameterizedTest

@@ -123,8 +123,28 @@ final class LeaderInjectionTest {
         inject(AGENT);
         annotations.clear();
         inject(AGENT);
-        assertThat(pod.toString()).isEqualTo(plain).doesNotContain("election", "candidate", "SYNOD_POD_UID",
-                "SYNOD_POD_FILES");
+        assertThat(pod.toString()).isEqualTo(plain).doesNotContain("election", "synod.dev/candidate",
+                "SYNOD_POD_UID");
+    }
+
+    @Test
+    void everyAgentSeesWhetherItsPodIsACopyOrNotReady() throws InjectionException {
+        inject(AGENT);
+
+        assertThat(Fields.named(Fields.list(pod.get("spec"), "volumes"), PodFilesVolume.NAME)).asString()
+                .contains("labels['synod.dev/agent-of']", "annotations['synod.dev/not-ready']");
+        assertThat(Fields.object(pod, "metadata", "labels")).containsKey(AgentPod.AGENT_OF);
+    }
+
+    @Test
+    void aPodWithoutAGateKeepsItsOwnVolumeOfTheSameName() throws InjectionException {
+        Map<String, Object> own = Fields.of("name", PodFilesVolume.NAME, "emptyDir", Fields.of());
+        Fields.createdList(Fields.object(pod, "spec"), "volumes").add(own);
+
+        inject(AGENT);
+
+        assertThat(Fields.list(pod.get("spec"), "volumes")).contains(own);
+        assertThat(pod.toString()).doesNotContain("SYNOD_POD_FILES", "downwardAPI");
     }
 
     /** Otherwise an old and a new pod would lead two elections. */

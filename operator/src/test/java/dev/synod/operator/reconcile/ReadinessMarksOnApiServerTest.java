@@ -1,0 +1,82 @@
+package dev.synod.operator.reconcile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.crd.ApiServer;
+import dev.synod.operator.api.Watched;
+import dev.synod.operator.sources.Sources;
+import dev.synod.spec.inject.PodFilesVolume;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Set;
+import java.util.UUID;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("apiserver")
+final class ReadinessMarksOnApiServerTest {
+    @RegisterExtension static final ApiServer api = new ApiServer();
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    private final String namespace = "marks-" + UUID.randomUUID();
+
+    private void create(KubernetesClient client, String name, String node, String file) {
+        client.resource(Serialization.unmarshal("""
+                metadata: {name: %s, namespace: %s, labels: {synod.dev/agent-of: shared}}
+                spec:
+                  nodeName: %s
+                  containers: [{name: app, image: app}]
+                  volumes:
+                    - name: synod-pod
+                      downwardAPI: {items: [{path: %s, fieldRef: {fieldPath: metadata.name}}]}
+                """.formatted(name, namespace, node, file), Pod.class)).create();
+    }
+
+    private boolean isMarked(KubernetesClient client, String name) {
+        return client.pods().inNamespace(namespace).withName(name).require().getMetadata().getAnnotations()
+                .containsKey(PodFilesVolume.NOT_READY);
+    }
+
+    private void setReady(String ready) {
+        api.kubectlSucceeds("", "-n", namespace, "patch", "pod", "app", "--subresource=status",
+                "--type=merge",
+                "-p", "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"%s\"}]}}"
+                        .formatted(ready));
+    }
+
+    @Test
+    void aPodHasTheMarkWhileItIsNotReadyUnlessItsAgentCouldNotSeeIt() {
+        api.kubectlSucceeds("", "create", "namespace", namespace);
+        try (KubernetesClient client = new KubernetesClientBuilder().build()) {
+            var scope = new Watched.Scope(client, Set.of(namespace), new SimpleMeterRegistry());
+            try (var sources = new Sources(scope);
+                    var survey = new AgentSurvey(scope, sources,
+                            new Events(client, InstantSource.system(), "test"), pod -> {})) {
+                survey.start(() -> true);
+                create(client, "unscheduled", "null", PodFilesVolume.NOT_READY_FILE);
+                create(client, "older", "node", "candidate");
+                create(client, "app", "node", PodFilesVolume.NOT_READY_FILE);
+                await().atMost(SOON).until(() -> isMarked(client, "app"));
+
+                setReady("True");
+                await().atMost(SOON).until(() -> !isMarked(client, "app"));
+                setReady("False");
+                await().atMost(SOON).until(() -> isMarked(client, "app"));
+
+                assertThat(isMarked(client, "unscheduled")).isFalse();
+                assertThat(isMarked(client, "older")).isFalse();
+            } finally {
+                client.pods().inNamespace(namespace).withGracePeriod(0).delete();
+                client.namespaces().withName(namespace).delete();
+            }
+        }
+    }
+}
