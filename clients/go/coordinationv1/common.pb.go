@@ -256,6 +256,8 @@ const (
 	ErrorReason_ERROR_REASON_PERMISSION_DENIED ErrorReason = 51
 	// INTERNAL: an error in the sidecar, which then stops; the text is for its developers.
 	ErrorReason_ERROR_REASON_DEFECT ErrorReason = 52
+	// UNAVAILABLE: the pod is a copy, as from kubectl debug, and may not campaign until it gets the labels of Synod.
+	ErrorReason_ERROR_REASON_POD_IS_COPY ErrorReason = 53
 	// DEADLINE_EXCEEDED: a hold of a job got no run within its wait, because none was due or another client has it.
 	ErrorReason_ERROR_REASON_JOB_NOT_DUE ErrorReason = 60
 	// FAILED_PRECONDITION: the value "_synod-job/NAME" is not the record of a job; delete the job.
@@ -314,6 +316,7 @@ var (
 		50: "ERROR_REASON_UNAUTHENTICATED",
 		51: "ERROR_REASON_PERMISSION_DENIED",
 		52: "ERROR_REASON_DEFECT",
+		53: "ERROR_REASON_POD_IS_COPY",
 		60: "ERROR_REASON_JOB_NOT_DUE",
 		61: "ERROR_REASON_JOB_RECORD_INVALID",
 		62: "ERROR_REASON_JOB_NOT_FOUND",
@@ -363,6 +366,7 @@ var (
 		"ERROR_REASON_UNAUTHENTICATED":       50,
 		"ERROR_REASON_PERMISSION_DENIED":     51,
 		"ERROR_REASON_DEFECT":                52,
+		"ERROR_REASON_POD_IS_COPY":           53,
 		"ERROR_REASON_JOB_NOT_DUE":           60,
 		"ERROR_REASON_JOB_RECORD_INVALID":    61,
 		"ERROR_REASON_JOB_NOT_FOUND":         62,
@@ -743,7 +747,7 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x11CAUSE_TRANSFERRED\x10\x04\x12\x10\n" +
 	"\fCAUSE_BROKEN\x10\x05\x12\x18\n" +
 	"\x14CAUSE_SESSION_CLOSED\x10\x06\x12\x19\n" +
-	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xc5\f\n" +
+	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xe3\f\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16ERROR_REASON_NO_LEADER\x10\x01\x12\x1f\n" +
@@ -787,6 +791,7 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x1cERROR_REASON_UNAUTHENTICATED\x102\x12\"\n" +
 	"\x1eERROR_REASON_PERMISSION_DENIED\x103\x12\x17\n" +
 	"\x13ERROR_REASON_DEFECT\x104\x12\x1c\n" +
+	"\x18ERROR_REASON_POD_IS_COPY\x105\x12\x1c\n" +
 	"\x18ERROR_REASON_JOB_NOT_DUE\x10<\x12#\n" +
 	"\x1fERROR_REASON_JOB_RECORD_INVALID\x10=\x12\x1e\n" +
 	"\x1aERROR_REASON_JOB_NOT_FOUND\x10>\x12#\n" +

@@ -9,6 +9,7 @@ package coordinationv1
 import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
+	durationpb "google.golang.org/protobuf/types/known/durationpb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -29,11 +30,11 @@ const (
 	ReplicaState_REPLICA_STATE_UNSPECIFIED ReplicaState = 0
 	// It waits up to 3 s for other replicas, and takes only its previous shards.
 	ReplicaState_REPLICA_STATE_STARTING ReplicaState = 1
-	// It has joined less than 10 s ago, and takes only shards that are free or whose owner leaves.
+	// It has not waited for its settle_after yet, and takes only shards that are free or whose owner leaves.
 	ReplicaState_REPLICA_STATE_NEW ReplicaState = 2
 	// It also takes shards from replicas that have more.
 	ReplicaState_REPLICA_STATE_SETTLED ReplicaState = 3
-	// It gives its shards away, and takes none.
+	// It gives its shards away, and takes none. A replica in a copy of a pod always has this state.
 	ReplicaState_REPLICA_STATE_LEAVING ReplicaState = 4
 )
 
@@ -94,16 +95,18 @@ const (
 	ShardState_SHARD_STATE_NO_CAPACITY ShardState = 2
 	// It has an owner, and the next one waits.
 	ShardState_SHARD_STATE_MOVING ShardState = 3
-	// It has no owner, because the replicas wait up to 3 s for each other.
+	// It has no owner, because the replicas wait up to 3 s for each other, or for one with return_within.
 	ShardState_SHARD_STATE_STARTING ShardState = 4
 	// Its owner keeps it, because the work has ignored the signal for a move for more than 10 s.
 	ShardState_SHARD_STATE_STUCK ShardState = 5
 	// It has no owner, because work under another number of shards has not ended yet.
 	ShardState_SHARD_STATE_RESHARDING ShardState = 6
-	// Its work has recently failed at its owner. It starts again after a pause, at another replica if there is one.
+	// Its work has recently failed at its owner. It starts again after a pause.
 	ShardState_SHARD_STATE_FAILING ShardState = 7
-	// It has no owner, although a replica could take it. This should last only a moment.
+	// It has no owner, although a replica should take it. This lasts only a moment, unless replicas have an obstacle.
 	ShardState_SHARD_STATE_UNCLAIMED ShardState = 8
+	// At least two replicas in a row have died soon after they got it. It starts after a pause, which grows.
+	ShardState_SHARD_STATE_CRASHING ShardState = 9
 )
 
 // Enum value maps for ShardState.
@@ -118,6 +121,7 @@ var (
 		6: "SHARD_STATE_RESHARDING",
 		7: "SHARD_STATE_FAILING",
 		8: "SHARD_STATE_UNCLAIMED",
+		9: "SHARD_STATE_CRASHING",
 	}
 	ShardState_value = map[string]int32{
 		"SHARD_STATE_UNSPECIFIED": 0,
@@ -129,6 +133,7 @@ var (
 		"SHARD_STATE_RESHARDING":  6,
 		"SHARD_STATE_FAILING":     7,
 		"SHARD_STATE_UNCLAIMED":   8,
+		"SHARD_STATE_CRASHING":    9,
 	}
 )
 
@@ -171,8 +176,17 @@ type GroupSpec struct {
 	MaxShards int32 `protobuf:"varint,3,opt,name=max_shards,json=maxShards,proto3" json:"max_shards,omitempty"`
 	// The shards that this replica had when it lost its place in the group. It gets them again if they are free.
 	PreviousShards []int32 `protobuf:"varint,4,rep,packed,name=previous_shards,json=previousShards,proto3" json:"previous_shards,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// How long the work of a shard may take to end after its stop, at most 24 h. It is not shown as stuck before that,
+	// and a client that leaves the group waits for it that long. Unset for 10 s, and for one TTL when the client leaves.
+	FinishWithin *durationpb.Duration `protobuf:"bytes,5,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
+	// How long this replica is in the group before it takes shards from others, at most 1 h; unset for 10 s. Ignored
+	// before release 0.9.0.
+	SettleAfter *durationpb.Duration `protobuf:"bytes,6,opt,name=settle_after,json=settleAfter,proto3" json:"settle_after,omitempty"`
+	// When this replica has left or died, its shards wait this long for a replica with the same identity, at most 1 h;
+	// unset for no wait. Ignored before release 0.9.0.
+	ReturnWithin  *durationpb.Duration `protobuf:"bytes,7,opt,name=return_within,json=returnWithin,proto3" json:"return_within,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GroupSpec) Reset() {
@@ -229,6 +243,27 @@ func (x *GroupSpec) GetMaxShards() int32 {
 func (x *GroupSpec) GetPreviousShards() []int32 {
 	if x != nil {
 		return x.PreviousShards
+	}
+	return nil
+}
+
+func (x *GroupSpec) GetFinishWithin() *durationpb.Duration {
+	if x != nil {
+		return x.FinishWithin
+	}
+	return nil
+}
+
+func (x *GroupSpec) GetSettleAfter() *durationpb.Duration {
+	if x != nil {
+		return x.SettleAfter
+	}
+	return nil
+}
+
+func (x *GroupSpec) GetReturnWithin() *durationpb.Duration {
+	if x != nil {
+		return x.ReturnWithin
 	}
 	return nil
 }
@@ -336,7 +371,11 @@ type GroupReplica struct {
 	// Whether it keeps replicas with another shard_count from starting their work.
 	UsesShardCount bool `protobuf:"varint,13,opt,name=uses_shard_count,json=usesShardCount,proto3" json:"uses_shard_count,omitempty"`
 	// The revision at which it has joined.
-	JoinRevision  int64 `protobuf:"varint,14,opt,name=join_revision,json=joinRevision,proto3" json:"join_revision,omitempty"`
+	JoinRevision int64 `protobuf:"varint,14,opt,name=join_revision,json=joinRevision,proto3" json:"join_revision,omitempty"`
+	// Why it takes fewer shards than other replicas, for people; empty if it takes its share.
+	Obstacle string `protobuf:"bytes,15,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	// What the sidecars of other replicas need for their plan. The format is internal.
+	Details       []byte `protobuf:"bytes,16,opt,name=details,proto3" json:"details,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -469,6 +508,20 @@ func (x *GroupReplica) GetJoinRevision() int64 {
 	return 0
 }
 
+func (x *GroupReplica) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
+}
+
+func (x *GroupReplica) GetDetails() []byte {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
 // Shards with the same state.
 type ShardSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -528,20 +581,23 @@ var File_synod_coordination_v1_group_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\n" +
-	"!synod/coordination/v1/group.proto\x12\x15synod.coordination.v1\"\x7f\n" +
+	"!synod/coordination/v1/group.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\"\xbd\x02\n" +
 	"\tGroupSpec\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06shards\x18\x02 \x01(\x05R\x06shards\x12\x1d\n" +
 	"\n" +
 	"max_shards\x18\x03 \x01(\x05R\tmaxShards\x12'\n" +
-	"\x0fprevious_shards\x18\x04 \x03(\x05R\x0epreviousShards\"\xb5\x01\n" +
+	"\x0fprevious_shards\x18\x04 \x03(\x05R\x0epreviousShards\x12>\n" +
+	"\rfinish_within\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\ffinishWithin\x12<\n" +
+	"\fsettle_after\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\vsettleAfter\x12>\n" +
+	"\rreturn_within\x18\a \x01(\v2\x19.google.protobuf.DurationR\freturnWithin\"\xb5\x01\n" +
 	"\x05Group\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06shards\x18\x02 \x01(\x05R\x06shards\x12?\n" +
 	"\breplicas\x18\x03 \x03(\v2#.synod.coordination.v1.GroupReplicaR\breplicas\x12?\n" +
 	"\n" +
 	"exceptions\x18\x04 \x03(\v2\x1f.synod.coordination.v1.ShardSetR\n" +
-	"exceptions\"\xe0\x03\n" +
+	"exceptions\"\x96\x04\n" +
 	"\fGroupReplica\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x14\n" +
@@ -559,7 +615,9 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\fstuck_shards\x18\v \x03(\x05R\vstuckShards\x12'\n" +
 	"\x0fprevious_shards\x18\f \x03(\x05R\x0epreviousShards\x12(\n" +
 	"\x10uses_shard_count\x18\r \x01(\bR\x0eusesShardCount\x12#\n" +
-	"\rjoin_revision\x18\x0e \x01(\x03R\fjoinRevision\"[\n" +
+	"\rjoin_revision\x18\x0e \x01(\x03R\fjoinRevision\x12\x1a\n" +
+	"\bobstacle\x18\x0f \x01(\tR\bobstacle\x12\x18\n" +
+	"\adetails\x18\x10 \x01(\fR\adetails\"[\n" +
 	"\bShardSet\x127\n" +
 	"\x05state\x18\x01 \x01(\x0e2!.synod.coordination.v1.ShardStateR\x05state\x12\x16\n" +
 	"\x06shards\x18\x02 \x03(\x05R\x06shards*\x96\x01\n" +
@@ -568,7 +626,7 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x16REPLICA_STATE_STARTING\x10\x01\x12\x15\n" +
 	"\x11REPLICA_STATE_NEW\x10\x02\x12\x19\n" +
 	"\x15REPLICA_STATE_SETTLED\x10\x03\x12\x19\n" +
-	"\x15REPLICA_STATE_LEAVING\x10\x04*\xf8\x01\n" +
+	"\x15REPLICA_STATE_LEAVING\x10\x04*\x92\x02\n" +
 	"\n" +
 	"ShardState\x12\x1b\n" +
 	"\x17SHARD_STATE_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -579,7 +637,8 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x11SHARD_STATE_STUCK\x10\x05\x12\x1a\n" +
 	"\x16SHARD_STATE_RESHARDING\x10\x06\x12\x17\n" +
 	"\x13SHARD_STATE_FAILING\x10\a\x12\x19\n" +
-	"\x15SHARD_STATE_UNCLAIMED\x10\bB)\n" +
+	"\x15SHARD_STATE_UNCLAIMED\x10\b\x12\x18\n" +
+	"\x14SHARD_STATE_CRASHING\x10\tB)\n" +
 	"\x19dev.synod.coordination.v1B\n" +
 	"GroupProtoP\x01b\x06proto3"
 
@@ -598,23 +657,27 @@ func file_synod_coordination_v1_group_proto_rawDescGZIP() []byte {
 var file_synod_coordination_v1_group_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
 var file_synod_coordination_v1_group_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_synod_coordination_v1_group_proto_goTypes = []any{
-	(ReplicaState)(0),    // 0: synod.coordination.v1.ReplicaState
-	(ShardState)(0),      // 1: synod.coordination.v1.ShardState
-	(*GroupSpec)(nil),    // 2: synod.coordination.v1.GroupSpec
-	(*Group)(nil),        // 3: synod.coordination.v1.Group
-	(*GroupReplica)(nil), // 4: synod.coordination.v1.GroupReplica
-	(*ShardSet)(nil),     // 5: synod.coordination.v1.ShardSet
+	(ReplicaState)(0),           // 0: synod.coordination.v1.ReplicaState
+	(ShardState)(0),             // 1: synod.coordination.v1.ShardState
+	(*GroupSpec)(nil),           // 2: synod.coordination.v1.GroupSpec
+	(*Group)(nil),               // 3: synod.coordination.v1.Group
+	(*GroupReplica)(nil),        // 4: synod.coordination.v1.GroupReplica
+	(*ShardSet)(nil),            // 5: synod.coordination.v1.ShardSet
+	(*durationpb.Duration)(nil), // 6: google.protobuf.Duration
 }
 var file_synod_coordination_v1_group_proto_depIdxs = []int32{
-	4, // 0: synod.coordination.v1.Group.replicas:type_name -> synod.coordination.v1.GroupReplica
-	5, // 1: synod.coordination.v1.Group.exceptions:type_name -> synod.coordination.v1.ShardSet
-	0, // 2: synod.coordination.v1.GroupReplica.state:type_name -> synod.coordination.v1.ReplicaState
-	1, // 3: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
-	4, // [4:4] is the sub-list for method output_type
-	4, // [4:4] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	6, // 0: synod.coordination.v1.GroupSpec.finish_within:type_name -> google.protobuf.Duration
+	6, // 1: synod.coordination.v1.GroupSpec.settle_after:type_name -> google.protobuf.Duration
+	6, // 2: synod.coordination.v1.GroupSpec.return_within:type_name -> google.protobuf.Duration
+	4, // 3: synod.coordination.v1.Group.replicas:type_name -> synod.coordination.v1.GroupReplica
+	5, // 4: synod.coordination.v1.Group.exceptions:type_name -> synod.coordination.v1.ShardSet
+	0, // 5: synod.coordination.v1.GroupReplica.state:type_name -> synod.coordination.v1.ReplicaState
+	1, // 6: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
+	7, // [7:7] is the sub-list for method output_type
+	7, // [7:7] is the sub-list for method input_type
+	7, // [7:7] is the sub-list for extension type_name
+	7, // [7:7] is the sub-list for extension extendee
+	0, // [0:7] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_group_proto_init() }

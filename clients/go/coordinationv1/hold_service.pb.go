@@ -300,7 +300,7 @@ type HoldResponse_Stop_ struct {
 }
 
 type HoldResponse_Warning_ struct {
-	// Sent only for a group or a hold with job_control.
+	// Sent only for a group, an election or a hold with job_control.
 	Warning *HoldResponse_Warning `protobuf:"bytes,6,opt,name=warning,proto3,oneof"`
 }
 
@@ -861,7 +861,9 @@ type HoldResponse_Opened struct {
 	// Whether the sidecar holds sets of locks; false before release 0.9.0.
 	LockSets bool `protobuf:"varint,7,opt,name=lock_sets,json=lockSets,proto3" json:"lock_sets,omitempty"`
 	// Whether the sidecar holds keys; false before release 0.9.0.
-	BoundKeys     bool `protobuf:"varint,8,opt,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
+	BoundKeys bool `protobuf:"varint,8,opt,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
+	// Whether the sidecar knows the three times of GroupSpec; false before release 0.9.0. Its JSON would refuse them.
+	GroupTimes    bool `protobuf:"varint,9,opt,name=group_times,json=groupTimes,proto3" json:"group_times,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -948,6 +950,13 @@ func (x *HoldResponse_Opened) GetLockSets() bool {
 func (x *HoldResponse_Opened) GetBoundKeys() bool {
 	if x != nil {
 		return x.BoundKeys
+	}
+	return false
+}
+
+func (x *HoldResponse_Opened) GetGroupTimes() bool {
+	if x != nil {
+		return x.GroupTimes
 	}
 	return false
 }
@@ -1184,10 +1193,10 @@ func (x *HoldResponse_Stop) GetMessage() string {
 	return ""
 }
 
-// Something about a job or a group that the client should log.
+// Something about the work of the client that it should log.
 type HoldResponse_Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A sentence with the name of the job or the group.
+	// A sentence that names the job or the group, unless it is about the whole pod.
 	Message       string `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1348,15 +1357,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\xf1\n" +
-	"\n" +
+	"\amessage\"\x92\v\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
-	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\x84\x02\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xa5\x02\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1368,7 +1376,9 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x06groups\x18\x06 \x01(\bR\x06groups\x12\x1b\n" +
 	"\tlock_sets\x18\a \x01(\bR\blockSets\x12\x1d\n" +
 	"\n" +
-	"bound_keys\x18\b \x01(\bR\tboundKeys\x1ad\n" +
+	"bound_keys\x18\b \x01(\bR\tboundKeys\x12\x1f\n" +
+	"\vgroup_times\x18\t \x01(\bR\n" +
+	"groupTimes\x1ad\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
 	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xff\x02\n" +

@@ -110,9 +110,9 @@ public final class CampaignRules {
         isEligible = isAllowed;
     }
 
-    /** False while another pod would probably serve better. */
-    public void ready(boolean isAsReadyAsOthers) {
-        isReady = isAsReadyAsOthers;
+    /** False while the pod is not ready, so that the others lead first. */
+    public void ready(boolean isPodReady) {
+        isReady = isPodReady;
     }
 
     /** If the agent leads, it leaves, and then joins at the end of the queue. */

@@ -3,13 +3,17 @@ package dev.synod.group;
 import dev.synod.claim.Backoff;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.Standing;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
+import dev.synod.group.ReplicaDetails.Health;
+import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,17 +30,21 @@ import org.jspecify.annotations.Nullable;
  *   <li>It also takes shards that have been free for long, because their planned owner may be frozen, or
  *   unable to watch the group.
  *   <li>To leave, it says so in its record, and hands its shards over in the same way. Then it releases the
- *   shared lock, and deletes its record.
+ *   shared lock, and deletes its record. In a copy of a pod it does the same, but keeps its record.
  * </ol>
  */
 public final class GroupClaim {
     private final ClaimSession session;
     private final GroupOwner owner;
     private final GroupSettings settings;
+    private final ReplicaTimes times;
     private final String id;
     private final Alarm alarm;
     private final Registration registration;
     private final Failures failures;
+    private final Crashes crashes;
+    private final Absences absences;
+    private final Obstacles obstacles;
     private final Shards shards;
     private final Backoff watchBackoff = new Backoff();
     /** The events that arrived while another one was being handled. */
@@ -51,6 +59,7 @@ public final class GroupClaim {
     /** Null before it has joined. */
     private @Nullable Long joinedNanos;
     private ReplicaState state = ReplicaState.STARTING;
+    private Standing standing = Standing.READY;
     private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
@@ -74,15 +83,20 @@ public final class GroupClaim {
      *
      * @param id see {@link Replica#id(long, String)}
      */
-    public GroupClaim(ClaimSession session, GroupOwner owner, GroupSettings settings, String id) {
+    public GroupClaim(ClaimSession session, GroupOwner owner, GroupSettings settings, ReplicaTimes times,
+            String id) {
         this.session = session;
         this.owner = owner;
         this.settings = settings;
+        this.times = times;
         this.id = id;
         this.alarm = new Alarm(session, () -> handle(() -> {}));
         this.registration = new Registration(session, owner, this::handle, this::refused);
         this.failures = new Failures(settings.shardCount());
-        this.shards = new Shards(settings, owner, this::request, failures, alarm);
+        this.crashes = new Crashes(id, settings.shardCount());
+        this.absences = new Absences(settings.shardCount());
+        this.obstacles = new Obstacles(owner, alarm);
+        this.shards = new Shards(settings, times, owner, this::request, failures, crashes, alarm);
         this.reportedCount = settings.shardCount();
         this.refusedUntilNanos = session.nowNanos();
         this.overdueNanos = session.nowNanos();
@@ -92,18 +106,47 @@ public final class GroupClaim {
 
     /** Joins the group. */
     public void begin() {
+        if (settings.previous().isEmpty()) {
+            owner.standing().clientStarted();
+        }
         handle(this::watch);
     }
 
-    /** The client has asked for a further shard. */
+    /** The client has asked for a further shard, or no longer does. */
     public void asked() {
         handle(() -> {});
     }
 
+    /** The client is alive. The replica looks whether the standing of its pod has changed. */
+    public void pinged() {
+        if (owner.standing().forLastingWork() != standing) {
+            handle(() -> {});
+        }
+    }
+
+    /** See {@link dev.synod.claim.WorkProbe.Work#problem}. */
+    public String problem(long nanos) {
+        // The wait also gives the client the time to join its other groups.
+        if (outlook == null || joinedNanos == null || state == ReplicaState.STARTING
+                || session.nowNanos() - joinedNanos < Timing.PROOF_NANOS) {
+            return "the replica is still joining";
+        }
+        if (obstacles.current() == Obstacle.NOT_ASKING || obstacles.current() == Obstacle.NO_WATCH) {
+            return obstacles.current().text();
+        }
+        if (failures.health(shards.numbers(), outlook) == Health.FAILING) {
+            return "its work fails: " + failures.error();
+        }
+        // Until the plan has its trial, a pod that is not ready cannot know whether there is a shard for it.
+        boolean hasNone = !outlook.hasQuota && outlook.standing != Standing.NOT_READY;
+        return hasNone || shards.hasSucceeded(nanos) && !isSilent()
+                ? ""
+                : "no shard has worked for %s s yet".formatted(nanos / Timing.SECOND_NANOS);
+    }
+
     /** The block that was started with this token has ended. */
     public void ended(int shard, long token, BlockEnd end) {
-        handle(() -> shards.ended(shard, token, end,
-                outlook == null ? 0 : outlook.failuresElsewhere(shard)));
+        handle(() -> shards.ended(shard, token, end, Objects.requireNonNull(outlook)));
     }
 
     /** Gives the shards away, and leaves the group when their blocks have ended. */
@@ -184,7 +227,11 @@ public final class GroupClaim {
 
     private void seen(GroupView view) {
         watchBackoff.reset();
-        outlook = new Outlook(view, id, settings.shardCount());
+        obstacles.watched(true);
+        crashes.seen(view, state == ReplicaState.STARTING, session.nowNanos());
+        absences.seen(view, session.nowNanos());
+        outlook = new Outlook(view, id, settings.shardCount(), absences.identities());
+        absences.voted(outlook, session.nowNanos());
         lingering.and(outlook.unclaimed);
         overdue.and(outlook.unclaimed);
         Replica own = view.replica(id);
@@ -203,6 +250,8 @@ public final class GroupClaim {
         if (!error.isTemporary() && !isOfOldMember) {
             refused(error);
         }
+        // Without a leader, no replica can watch, and none could store that.
+        obstacles.watched(error.code().equals("UNAVAILABLE"));
         cancelWatch = session.schedule(watchBackoff.nanos(session.random()), () -> handle(this::watch));
     }
 
@@ -221,8 +270,8 @@ public final class GroupClaim {
 
     private void leave(Ending why) {
         if (ending == null) {
+            leavingNanos = givesShardsAway() ? leavingNanos : session.nowNanos();
             ending = why;
-            leavingNanos = session.nowNanos();
         }
     }
 
@@ -233,23 +282,55 @@ public final class GroupClaim {
     // ---- decisions ----------------------------------------------------------------------------------------
 
     private void advance() {
+        followStanding();
+        absences.advance(alarm);
+        findObstacle();
         if (outlook != null) {
             state = nextState(outlook);
             checkCount(outlook);
-            BitSet wanted = wantedShards(outlook);
-            shards.advance(new CurrentWishes(outlook, wanted));
-            if (!wanted.isEmpty() && alarm.hasPassed(refusedUntilNanos) && !shards.request(wanted)) {
-                refusedUntilNanos = session.nowNanos() + Timing.REFUSED_NANOS;
-                alarm.ringAt(refusedUntilNanos);
-                owner.warn(new Warning.NoMemory());
-            }
+            moveShards(outlook);
             keepCountLock(outlook);
-            failures.forget(outlook.unwell, alarm);
+            failures.advance(shards.numbers(), outlook, alarm);
+            findObstacle();
+        }
+        // A replica that has never been able to watch stores its record only to show that.
+        if (outlook != null || obstacles.current() == Obstacle.NO_WATCH || !registration.isGone()) {
             registration.keep(ending != null && holdsNothing() ? null : record(), alarm);
         }
         if (ending != null && holdsNothing() && registration.isGone() && !isStopped) {
             stop();
             owner.ended(ending);
+        }
+    }
+
+    private void followStanding() {
+        Standing next = owner.standing().forLastingWork();
+        if (next == Standing.COPY && !givesShardsAway()) {
+            leavingNanos = session.nowNanos();
+            owner.warn(new Warning.Copy());
+        }
+        standing = next;
+    }
+
+    private boolean givesShardsAway() {
+        return ending != null || standing == Standing.COPY;
+    }
+
+    private boolean isSilent() {
+        return !owner.isAsking() && joinedNanos != null && ending == null
+                && shards.started() < settings.capacity();
+    }
+
+    private void findObstacle() {
+        obstacles.advance(isSilent(), shards.size());
+    }
+
+    private void moveShards(Outlook now) {
+        BitSet wanted = wantedShards(now);
+        shards.advance(new CurrentWishes(now, wanted));
+        boolean mayAsk = !wanted.isEmpty() && obstacles.current() != Obstacle.NO_MEMORY;
+        if (mayAsk && alarm.hasPassed(refusedUntilNanos) && !shards.request(wanted)) {
+            obstacles.lacksMemory();
         }
     }
 
@@ -259,26 +340,38 @@ public final class GroupClaim {
 
     private ReplicaRecord record() {
         // Later, its previous shards would only be in the way of a replica that returns with newer ones.
-        boolean isReturning = state == ReplicaState.STARTING || state == ReplicaState.NEW;
+        boolean isReturning = !settings.previous().isEmpty() && state != ReplicaState.LEAVING
+                && !hasBeenInGroup(Timing.SETTLE_NANOS);
         return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,
-                failures.failed(),
-                failures.error(), shards.stuck());
+                failures.failed(), failures.error(), shards.stuck(), details()).fitting();
+    }
+
+    private ReplicaDetails details() {
+        BitSet own = shards.numbers();
+        Obstacle obstacle = obstacles.current();
+        int limit = switch (obstacle) {
+            case NONE -> 0;
+            case NO_MEMORY -> shards.size();
+            case NOT_ASKING, NO_WATCH -> shards.started();
+        };
+        return new ReplicaDetails(outlook == null || outlook.seesDetails, standing,
+                outlook == null ? Health.WORKING : failures.health(own, outlook), obstacle, limit,
+                failures.lent(), crashes.suspects(own), crashes.highest(own), absences.followed(),
+                standing == Standing.COPY ? 0 : times.returnSeconds(), absences.identities());
     }
 
     private ReplicaState nextState(Outlook now) {
-        if (ending != null) {
+        if (givesShardsAway()) {
             return ReplicaState.LEAVING;
-        }
-        if (hasBeenInGroup(Timing.SETTLE_NANOS)) {
-            return ReplicaState.SETTLED;
         }
         // After an outage, the other replicas in the view may belong to sessions that are about to end.
         boolean mayFollowOthers = settings.previous().isEmpty() && now.hasGroupStarted;
         // They can also vanish while its first record is on the way, so only a later view counts for good.
         hasFollowedOthers |= mayFollowOthers && joinedNanos != null;
-        return hasFollowedOthers || mayFollowOthers || hasBeenInGroup(Timing.START_NANOS)
-                ? ReplicaState.NEW
-                : ReplicaState.STARTING;
+        if (!hasFollowedOthers && !mayFollowOthers && !hasBeenInGroup(Timing.START_NANOS)) {
+            return ReplicaState.STARTING;
+        }
+        return hasBeenInGroup(times.settleNanos()) ? ReplicaState.SETTLED : ReplicaState.NEW;
     }
 
     private boolean hasBeenInGroup(long nanos) {
@@ -292,7 +385,8 @@ public final class GroupClaim {
             isCleared = true;
         }
         int inForce = now.countInForce;
-        if (now.hasOwnRecord && ending == null && settings.shardCount() != 0 && inForce != reportedCount) {
+        if (now.hasOwnRecord && !givesShardsAway() && settings.shardCount() != 0
+                && inForce != reportedCount) {
             reportedCount = inForce;
             if (!now.isInForce) {
                 owner.warn(new Warning.OtherCount(inForce));
@@ -301,7 +395,7 @@ public final class GroupClaim {
     }
 
     private boolean takesShards(Outlook now) {
-        return joinedNanos != null && ending == null && settings.shardCount() != 0 && now.isInForce;
+        return joinedNanos != null && !givesShardsAway() && settings.shardCount() != 0 && now.isInForce;
     }
 
     private void keepCountLock(Outlook now) {
@@ -316,9 +410,13 @@ public final class GroupClaim {
         }
     }
 
+    private boolean mayStart(Outlook now) {
+        return takesShards(now) && isCleared && obstacles.current() != Obstacle.NOT_ASKING;
+    }
+
     private BitSet wantedShards(Outlook now) {
         var wanted = new BitSet();
-        if (!takesShards(now) || !isCleared) {
+        if (!mayStart(now)) {
             lingering.clear();
             overdue.clear();
             return wanted;
@@ -326,7 +424,7 @@ public final class GroupClaim {
         wanted.or(now.planned);
         if (state == ReplicaState.STARTING) {
             wanted.and(settings.previous());
-        } else {
+        } else if (now.isPreferred) {
             findOverdueShards(now);
             wanted.or(overdue);
         }
@@ -355,7 +453,12 @@ public final class GroupClaim {
 
         @Override
         public boolean mayStart() {
-            return takesShards(now) && isCleared;
+            return GroupClaim.this.mayStart(now);
+        }
+
+        @Override
+        public Outlook outlook() {
+            return now;
         }
 
         /** A view can show the grant before its answer arrives, and may already plan the next move. */
@@ -366,7 +469,7 @@ public final class GroupClaim {
 
         @Override
         public @Nullable Signal reasonToGo(int shard, long token) {
-            if (ending != null) {
+            if (givesShardsAway()) {
                 boolean mayGo = !now.lackingSuccessor.get(shard)
                         || alarm.hasPassed(leavingNanos + Timing.SUCCESSOR_NANOS);
                 return mayGo ? Signal.LEAVING : null;

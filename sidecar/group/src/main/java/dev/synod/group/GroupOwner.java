@@ -3,6 +3,7 @@ package dev.synod.group;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.PodStanding;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,12 @@ public interface GroupOwner {
      */
     boolean reserve(int shards);
 
+    /** The standing of the pod. The owner calls {@link GroupClaim#pinged} to let the replica look at it. */
+    PodStanding standing();
+
+    /** Whether the client waits for a further shard. */
+    boolean isAsking();
+
     /** The group has the record of the replica. This happens at most once. */
     void joined(long revision);
 
@@ -63,7 +70,7 @@ public interface GroupOwner {
 
     /** Why a block must end. */
     enum Signal {
-        /** Another replica has fewer shards, and waits for this one. */
+        /** Another replica has fewer shards, or has lent this one, and waits for it. */
         BALANCE,
         /** The replica leaves. */
         LEAVING,
@@ -79,8 +86,14 @@ public interface GroupOwner {
         /** A block continues long after its signal. */
         record Stuck(int shard) implements Warning {}
 
-        /** The replica asks for no further shard, because its sidecar has no memory for it. */
-        record NoMemory() implements Warning {}
+        /** The replica takes no further shard. */
+        record Hindered(ReplicaDetails.Obstacle obstacle) implements Warning {}
+
+        /** The replica gets no shards, because its pod is a copy. */
+        record Copy() implements Warning {}
+
+        /** The block of a shard starts only after a pause, because this number of its owners have died. */
+        record Crashing(int crashes) implements Warning {}
 
         /** The cluster refuses a call until it is repaired, for example because it is full. */
         record Delayed(CallError error) implements Warning {}

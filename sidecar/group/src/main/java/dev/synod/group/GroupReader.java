@@ -60,7 +60,7 @@ public final class GroupReader {
         reader.readLocks(GroupLock.SHARD);
         List<Replica> replicas = reader.found.values().stream().map(Found::complete)
                 .sorted(Comparator.comparing(Replica::identity)).toList();
-        return new GroupView(state.revision(), replicas);
+        return new GroupView(group.substring(group.indexOf('/') + 1), state.revision(), replicas);
     }
 
     private void readRecords() {

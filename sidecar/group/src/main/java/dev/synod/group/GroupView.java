@@ -1,32 +1,87 @@
 package dev.synod.group;
 
+import dev.synod.claim.Standing;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A group as it was at one revision.
  *
+ * @param name without its namespace
  * @param replicas sorted by identity, so that the same replicas divide a new group in the same way
  */
-public record GroupView(long revision, List<Replica> replicas) {
+public record GroupView(String name, long revision, List<Replica> replicas) {
     /**
-     * The number of shards that most replicas ask for; 0 if none does. In a tie, the number that is in use
-     * stays, and otherwise the oldest replica decides. If all replicas leave, it is the number of one of
-     * them.
+     * The view on which all replicas agree. While one of them plans without details, as in release 0.8.0, all
+     * must do so. Otherwise each side could wait for the number of shards of the other one.
      */
-    public int shardCount() {
-        int[] votes = new int[GroupSettings.SHARDS_MAX + 1];
-        boolean[] isInUse = new boolean[votes.length];
+    GroupView agreed() {
+        return hasDetails()
+                ? this
+                : new GroupView(name, revision, replicas.stream().map(Replica::withoutDetails).toList());
+    }
+
+    boolean hasDetails() {
+        return replicas.stream().filter(replica -> replica.hasRecord() && replica.shardCount() != 0)
+                .allMatch(replica -> replica.details().seesDetails());
+    }
+
+    /**
+     * The number of shards that is in force; 0 if no replica asks for shards.
+     *
+     * <ol>
+     *   <li>The number of most ready replicas wins. The vote of one that has just gone still counts, for as
+     *   long as the replicas with another number remember it.
+     *   <li>If no replica is ready, the number of most replicas wins.
+     *   <li>In a tie, the number in force stays, and otherwise the oldest replica decides.
+     * </ol>
+     */
+    int shardCount() {
+        int size = GroupSettings.SHARDS_MAX + 1;
+        int[] ready = new int[size];
+        int[] all = new int[size];
+        int[] remembered = new int[size];
+        boolean[] isInUse = new boolean[size];
+        long[] joinRevision = new long[size];
         for (Replica replica : replicas) {
-            votes[replica.shardCount()] += replica.isLeaving() ? 0 : 1;
-            isInUse[replica.shardCount()] |= replica.usesCount();
+            int count = replica.shardCount();
+            isInUse[count] |= replica.usesCount();
+            long revision = replica.joinRevision() + 1; // a stranger has none
+            joinRevision[count] =
+                    joinRevision[count] == 0 ? revision : Math.min(joinRevision[count], revision);
+            if (!replica.isLeaving()) {
+                ready[count] += replica.isReady() ? 1 : 0;
+                all[count]++;
+                ReplicaDetails.Followed followed = replica.details().followed();
+                remembered[followed.shardCount()] =
+                        Math.max(remembered[followed.shardCount()], followed.votes());
+            }
         }
-        return replicas.stream().filter(replica -> replica.shardCount() != 0)
-                .max(Comparator.<Replica>comparingInt(replica -> votes[replica.shardCount()])
-                        .thenComparing(replica -> isInUse[replica.shardCount()])
-                        .thenComparingLong(replica -> -replica.joinRevision()))
-                .map(Replica::shardCount).orElse(0);
+        return IntStream.range(1, size).filter(count -> joinRevision[count] != 0 || remembered[count] != 0)
+                .boxed()
+                .max(Comparator
+                        .<Integer>comparingInt(
+                                count -> ready[count] + (remembered[count] > ready[count] ? 1 : 0))
+                        .thenComparingInt(count -> ready[count] + remembered[count] == 0 ? all[count] : 0)
+                        .thenComparing(count -> isInUse[count])
+                        .thenComparing(count -> remembered[count] != 0)
+                        .thenComparingLong(count -> -joinRevision[count]))
+                .orElse(0);
+    }
+
+    /** The number of ready replicas that ask for this number of shards. */
+    int votesFor(int shardCount) {
+        return (int) replicas.stream()
+                .filter(replica -> replica.shardCount() == shardCount && replica.isReady()).count();
+    }
+
+    /** Whether a replica whose identity has this hash code takes shards as all others do. */
+    boolean hasBack(int identity, int shardCount) {
+        return replicas.stream().anyMatch(replica -> replica.identity().hashCode() == identity
+                && !replica.isLeaving()
+                && (replica.details().standing() == Standing.READY || votesFor(shardCount) == 0));
     }
 
     /** Whether work may run under another number of shards than this one. */

@@ -1,6 +1,8 @@
 package dev.synod.group;
 
+import dev.synod.claim.Standing;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -10,46 +12,73 @@ import java.util.stream.IntStream;
  */
 final class Outlook {
     final long revision;
-    /** The number of shards that is in force, and whether it is that of this replica. */
+    /** The number of shards that is in force, its votes, and whether it is that of this replica. */
     final int countInForce;
+    final int votesInForce;
     final boolean isInForce;
     final boolean usesOtherCount;
     final boolean hasGroupStarted;
     final boolean hasOwnRecord;
+    /** False if the member hides the details of its own record. */
+    final boolean seesDetails;
+    /** The standing with which the plan counts it. */
+    final Standing standing;
+    /** Whether it gets its whole share. */
+    final boolean isPreferred;
+    /** Whether it has or gets any shard, now or when it has settled. */
+    final boolean hasQuota;
+    /** The number of further shards that it can lend. */
+    final int roomForGuests;
 
     // Sets of the shards of this replica's number. They are empty while another number is in force.
 
     /** Its locks in the view. */
     final BitSet held;
+    /** The shards that its record in the view lends, and those that have failed according to that record. */
+    final BitSet lent;
+    final BitSet failed;
+    /** The shards that other replicas have lent. */
+    final BitSet borrowed;
     /** The shards that it keeps or gets. */
     final BitSet planned;
     /** The shards that nobody holds, although a replica should. */
     final BitSet unclaimed;
-    /** Its shards that move for the balance, and whose next owner is queued. */
+    /** Its shards that move, and whose next owner is queued. */
     final BitSet readyToMove;
     /** The shards for which a holder that leaves should wait, because their next owner is not queued yet. */
     final BitSet lackingSuccessor;
-    /** The shards without a holder at which they work. */
-    final BitSet unwell;
+    /** The shards that have failed at another replica, which still holds them. */
+    final BitSet failingElsewhere;
     private final byte[] failuresElsewhere;
 
-    Outlook(GroupView view, String id, int shardCount) {
-        var plan = new Plan(view);
+    /** @param absent the identities for which the replica waits */
+    Outlook(GroupView view, String id, int shardCount, List<Integer> absent) {
+        var plan = new Plan(view, absent);
         Replica own = view.replica(id);
+        Share share = plan.shareOf(id);
         revision = view.revision();
         countInForce = plan.shardCount();
+        votesInForce = view.votesFor(countInForce);
         isInForce = countInForce == shardCount;
         usesOtherCount = view.usesOtherCount(shardCount);
         hasGroupStarted = view.hasStartedWithout(id);
         hasOwnRecord = own != null;
+        seesDetails = own == null || own.record().details() != null;
+        standing = share == null ? Standing.READY : share.standing;
+        isPreferred = share != null && share.isPreferred();
+        hasQuota = share != null && share.count > 0;
+        roomForGuests = view.hasDetails() ? plan.roomForGuestsOf(id) : 0;
 
         int count = isInForce ? shardCount : 0;
         held = shards(count, shard -> own != null && own.held().get(shard));
+        lent = shards(count, shard -> share != null && share.details.lent().get(shard));
+        failed = shards(count, shard -> share != null && share.hasFailed(shard));
+        borrowed = shards(count, shard -> plan.isLentByOther(shard, id));
         planned = shards(count, shard -> plan.goesTo(shard, id));
         unclaimed = shards(count, plan::isUnclaimed);
         readyToMove = shards(count, shard -> held.get(shard) && plan.isReadyToMove(shard));
         lackingSuccessor = shards(count, plan::lacksSuccessor);
-        unwell = shards(count, shard -> !plan.isWell(shard));
+        failingElsewhere = shards(count, shard -> !held.get(shard) && plan.isFailing(shard));
         failuresElsewhere = new byte[shardCount];
         for (int shard = 0; shard < count; shard++) {
             failuresElsewhere[shard] = (byte) Math.min(plan.failuresElsewhere(shard, id), Byte.MAX_VALUE);

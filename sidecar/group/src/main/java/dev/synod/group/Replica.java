@@ -1,5 +1,6 @@
 package dev.synod.group;
 
+import dev.synod.claim.Standing;
 import java.util.BitSet;
 
 /**
@@ -29,6 +30,24 @@ public record Replica(String id, String identity, long joinRevision, ReplicaReco
 
     boolean isLeaving() {
         return state() == ReplicaState.LEAVING;
+    }
+
+    /** Its details, or what release 0.8.0 assumes. */
+    ReplicaDetails details() {
+        return record.details() == null ? ReplicaDetails.assumed(record.failed()) : record.details();
+    }
+
+    Replica withoutDetails() {
+        return new Replica(id, identity, joinRevision, record.withoutDetails(), held, awaited, usesCount);
+    }
+
+    boolean isReady() {
+        return !isLeaving() && details().standing() == Standing.READY;
+    }
+
+    /** Whether its shards wait for its identity when it has gone. */
+    boolean isExpectedBack() {
+        return details().returnSeconds() > 0 && !identity.isEmpty();
     }
 
     boolean hasRecord() {

@@ -4,6 +4,7 @@ import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
+import dev.synod.state.GroupNames;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +15,33 @@ import org.jspecify.annotations.Nullable;
  * @param failed the shards whose work has recently failed at this replica
  * @param error the error of the last of these failures
  * @param stuck the shards whose blocks ignore their signal
+ * @param details null if the replica or the member that shows it has release 0.8.0
  */
 public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet failed, String error,
-        BitSet stuck) {
+        BitSet stuck, @Nullable ReplicaDetails details) {
     private static final int FORMAT = 1;
     private static final int ERROR_BYTES_MAX = 256;
 
     /** Stands for a claimant without a record, whose shards others should take over. */
     static ReplicaRecord ofStranger(int shardCount) {
         return new ReplicaRecord(new GroupSettings(shardCount, 0, Bytes.EMPTY, new BitSet()),
-                ReplicaState.LEAVING, new BitSet(), "", new BitSet());
+                ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
+    }
+
+    ReplicaRecord withoutDetails() {
+        return new ReplicaRecord(settings, state, failed, error, stuck, null);
+    }
+
+    /** This record with as much of its error as fits. Members ignore a record that is too large. */
+    ReplicaRecord fitting() {
+        int excess = error.isEmpty() ? 0 : encode().length() - GroupNames.RECORD_BYTES_MAX;
+        if (excess <= 0) {
+            return this;
+        }
+        int kept = Math.max(0, error.codePointCount(0, error.length()) - excess);
+        return new ReplicaRecord(settings, state, failed,
+                error.substring(0, error.offsetByCodePoints(0, kept)),
+                stuck, details);
     }
 
     Bytes encode() {
@@ -33,10 +51,13 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
         out.writeNaturalInt(settings.shardCount());
         out.writeNaturalInt(settings.maxShards());
         out.writeSizedBytes(settings.value());
-        out.writeSizedBytes(Bytes.of(settings.previous().toByteArray()));
-        out.writeSizedBytes(Bytes.of(failed.toByteArray()));
+        writeShards(out, settings.previous());
+        writeShards(out, failed);
         out.writeText(error, ERROR_BYTES_MAX);
-        out.writeSizedBytes(Bytes.of(stuck.toByteArray()));
+        writeShards(out, stuck);
+        if (details != null) {
+            out.writeBytes(details.encode());
+        }
         return Bytes.of(out.toArray());
     }
 
@@ -53,13 +74,18 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
             var settings = new GroupSettings(count, in.readNaturalInt(), in.readSizedBytes(),
                     readShards(in, count));
             return new ReplicaRecord(settings, ReplicaState.values()[state], readShards(in, count),
-                    in.readText(ERROR_BYTES_MAX), readShards(in, count));
+                    in.readText(ERROR_BYTES_MAX), readShards(in, count),
+                    ReplicaDetails.decode(in.readBytes(in.remaining()), count));
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static BitSet readShards(ByteReader in, int count) {
+    static void writeShards(ByteWriter out, BitSet shards) {
+        out.writeSizedBytes(Bytes.of(shards.toByteArray()));
+    }
+
+    static BitSet readShards(ByteReader in, int count) {
         return BitSet.valueOf(in.readSizedBytes().array()).get(0, count);
     }
 }

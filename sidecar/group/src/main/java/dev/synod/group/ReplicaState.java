@@ -11,6 +11,6 @@ public enum ReplicaState {
     NEW,
     /** It also takes shards from replicas that have more. */
     SETTLED,
-    /** It gives its shards away. */
+    /** It gives its shards away, because it leaves or its pod is a copy. */
     LEAVING
 }

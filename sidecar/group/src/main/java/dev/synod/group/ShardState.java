@@ -6,7 +6,7 @@ public enum ShardState {
     /** It has no owner, because all replicas have as many shards as they may. */
     NO_CAPACITY,
     MOVING,
-    /** It has no owner, because the replicas wait for each other. */
+    /** It has no owner, because the replicas wait for each other, or for one that restarts. */
     STARTING,
     /** Its block ignores the signal. */
     STUCK,
@@ -14,6 +14,8 @@ public enum ShardState {
     RESHARDING,
     /** Its work has recently failed at its owner. */
     FAILING,
-    /** It has no owner, although a replica could take it. */
-    UNCLAIMED
+    /** It has no owner, although a replica should take it. */
+    UNCLAIMED,
+    /** Several replicas in a row have died soon after they got it. */
+    CRASHING
 }

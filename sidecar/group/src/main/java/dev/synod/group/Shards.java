@@ -24,12 +24,14 @@ final class Shards {
         /** Why the replica gives up the grant of a shard now; null if it keeps it. */
         @Nullable
         Signal reasonToGo(int shard, long token);
+
+        Outlook outlook();
     }
 
     private enum Phase {
         /** The lock is requested. */
         QUEUED,
-        /** The lock is held, and the client has not asked for a further shard yet. */
+        /** The lock is held. The block waits for the client to ask, or because earlier owners have died. */
         READY,
         RUNNING,
         SIGNALLED,
@@ -44,6 +46,8 @@ final class Shards {
         Phase phase = Phase.QUEUED;
         long sinceNanos;
         long pauseNanos;
+        /** See {@link Failures#loansMax}. */
+        int loansMax;
 
         Shard(int number, LockClaim lock) {
             this.number = number;
@@ -59,29 +63,55 @@ final class Shards {
     private static final int SIGNAL_TURNS_MIN = 64;
 
     private final GroupSettings settings;
+    private final long finishNanos;
     private final GroupOwner owner;
     private final Function<GroupLock, LockClaim> requests;
     private final Failures failures;
+    private final Crashes crashes;
     private final Alarm alarm;
     private final TreeMap<Integer, Shard> shards = new TreeMap<>();
     private final BitSet stuck = new BitSet();
-    private long lastStartNanos;
+    private boolean hasReturned;
     private long nextSignalNanos;
     private int signalTurns = SIGNAL_TURNS_MIN;
 
-    Shards(GroupSettings settings, GroupOwner owner, Function<GroupLock, LockClaim> requests,
-            Failures failures, Alarm alarm) {
+    Shards(GroupSettings settings, ReplicaTimes times, GroupOwner owner,
+            Function<GroupLock, LockClaim> requests, Failures failures, Crashes crashes, Alarm alarm) {
         this.settings = settings;
+        this.finishNanos = times.finishNanos();
+        this.crashes = crashes;
         this.owner = owner;
         this.requests = requests;
         this.failures = failures;
         this.alarm = alarm;
-        this.lastStartNanos = alarm.nowNanos();
         this.nextSignalNanos = alarm.nowNanos() - Timing.SIGNALS_NANOS;
     }
 
     boolean isEmpty() {
         return shards.isEmpty();
+    }
+
+    /** The shards whose locks it has or wants. */
+    BitSet numbers() {
+        var numbers = new BitSet();
+        shards.keySet().forEach(numbers::set);
+        return numbers;
+    }
+
+    int size() {
+        return shards.size();
+    }
+
+    /** The number of shards whose blocks have started, and run or pause. */
+    int started() {
+        return (int) shards.values().stream().filter(shard -> shard.hasBlock() || shard.phase == Phase.PAUSED)
+                .count();
+    }
+
+    /** Whether a block has returned without an error, or one has been running for this time. */
+    boolean hasSucceeded(long nanos) {
+        return hasReturned || shards.values().stream().anyMatch(
+                shard -> shard.phase == Phase.RUNNING && alarm.nowNanos() - shard.sinceNanos >= nanos);
     }
 
     BitSet stuck() {
@@ -145,7 +175,11 @@ final class Shards {
     private void followLock(Shard shard) {
         LockClaim.State state = shard.lock.state();
         if (state == LockClaim.State.HELD && shard.phase == Phase.QUEUED) {
+            shard.pauseNanos = crashes.pauseNanos(shard.number);
             enter(shard, Phase.READY);
+            if (shard.pauseNanos > 0) {
+                owner.warn(new Warning.Crashing(crashes.count(shard.number)));
+            }
         } else if (state == LockClaim.State.WITHDRAWING || state == LockClaim.State.GONE) {
             boolean hadBlock = shard.hasBlock();
             release(shard);
@@ -158,15 +192,11 @@ final class Shards {
     private void startIfAsked(Shard shard, Wishes wishes) {
         if (!wishes.mayStart() || wishes.reasonToGo(shard.number, shard.lock.token()) != null) {
             release(shard);
-        } else if (owner.start(shard.number, shard.lock.token())) {
+        } else if (alarm.hasPassed(shard.sinceNanos + shard.pauseNanos)
+                && owner.start(shard.number, shard.lock.token())) {
             enter(shard, Phase.RUNNING);
-            lastStartNanos = shard.sinceNanos;
+            shard.loansMax = failures.loansMax(wishes.outlook());
             keepRunning(shard, wishes);
-        } else if (alarm.hasPassed(shard.sinceNanos + Timing.STUCK_NANOS)
-                && alarm.hasPassed(lastStartNanos + Timing.STUCK_NANOS)) {
-            // Without a failure, the group would show the shard as running, although it has no block.
-            failures.add(shard.number, "the client does not ask for shards", alarm.nowNanos());
-            pause(shard, 0);
         }
     }
 
@@ -176,9 +206,17 @@ final class Shards {
             enter(shard, Phase.SIGNALLED);
             reportIfStuck(shard);
             owner.signalled(shard.number, signal);
-        } else if (failures.knows(shard.number)
-                && alarm.hasPassed(shard.sinceNanos + Failures.HEALTHY_NANOS)) {
-            failures.recovered(shard.number);
+            return;
+        }
+        int number = shard.number;
+        if (failures.awaitsSuccess(number) && alarm.hasPassed(shard.sinceNanos + failures.proofNanos())) {
+            failures.succeeded(number);
+        }
+        if (crashes.count(number) > 0 && alarm.hasPassed(shard.sinceNanos + Crashes.SURVIVAL_NANOS)) {
+            crashes.survived(number);
+        }
+        if (failures.knows(number) && alarm.hasPassed(shard.sinceNanos + Failures.HEALTHY_NANOS)) {
+            failures.forget(number);
         }
     }
 
@@ -196,14 +234,14 @@ final class Shards {
     }
 
     private void reportIfStuck(Shard shard) {
-        if (!stuck.get(shard.number) && alarm.hasPassed(shard.sinceNanos + Timing.STUCK_NANOS)) {
+        if (!stuck.get(shard.number) && alarm.hasPassed(shard.sinceNanos + finishNanos)) {
             stuck.set(shard.number);
             owner.warn(new Warning.Stuck(shard.number));
         }
     }
 
     /** The block under this grant has ended. After a signal, any end is the one that was asked for. */
-    void ended(int number, long token, BlockEnd end, int failuresElsewhere) {
+    void ended(int number, long token, BlockEnd end, Outlook now) {
         Shard shard = shards.get(number);
         if (shard == null || !shard.hasBlock() || shard.lock.token() != token) {
             return;
@@ -212,15 +250,16 @@ final class Shards {
             release(shard);
             return;
         }
+        crashes.survived(number);
         if (end instanceof BlockEnd.Failed failed) {
-            failures.add(number, failed.error(), alarm.nowNanos());
+            shard.pauseNanos = failures.pauseAfterFailure(number, failed.error(),
+                    alarm.nowNanos() - shard.sinceNanos, shard.loansMax, now, alarm.nowNanos());
+        } else {
+            hasReturned = true;
+            failures.succeeded(number);
+            shard.pauseNanos = failures.pauseAfterEnd(number, now);
         }
-        pause(shard, failuresElsewhere);
-    }
-
-    private void pause(Shard shard, int failuresElsewhere) {
         enter(shard, Phase.PAUSED);
-        shard.pauseNanos = failures.pauseAfterEnd(shard.number, failuresElsewhere);
         alarm.ringAt(shard.sinceNanos + shard.pauseNanos);
     }
 

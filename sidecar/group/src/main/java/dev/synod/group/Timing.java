@@ -7,11 +7,17 @@ public final class Timing {
     /** How long the first replicas of a group wait for the others. */
     public static final long START_NANOS = 3 * SECOND_NANOS;
 
-    /** How long a replica is in the group before it takes shards from others. */
+    /** How long a replica is in the group before it takes shards from others, by default. */
     public static final long SETTLE_NANOS = 10 * SECOND_NANOS;
 
-    /** How long a block may continue after its signal, or not start at all, before that is reported. */
+    /** How long a block may continue after its signal, or an obstacle may last, before that is reported. */
     public static final long STUCK_NANOS = 10 * SECOND_NANOS;
+
+    /** How long a block must run before its work counts as successful. */
+    public static final long PROOF_NANOS = 5 * SECOND_NANOS;
+
+    /** How long the vote of a replica for its number of shards counts after it has gone. */
+    public static final long VOTE_NANOS = 30 * SECOND_NANOS;
 
     /** How long a replica that leaves waits for successors before it signals its blocks anyway. */
     public static final long SUCCESSOR_NANOS = SECOND_NANOS;

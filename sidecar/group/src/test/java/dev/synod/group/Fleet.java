@@ -7,6 +7,7 @@ import dev.synod.bytes.SeededRandom;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.PodStanding;
 import dev.synod.claim.RequestWindow;
 import dev.synod.state.Applied;
 import dev.synod.state.Cause;
@@ -41,11 +42,22 @@ final class Fleet {
     static final String GROUP = "default/orders";
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final String OWNER = "replica";
+    private static final CallError NO_WATCH =
+            new CallError("RESOURCE_EXHAUSTED", "CONNECTION_LIMIT", "", false, null);
 
     final StateMachine state = new StateMachine(new UUID(1, 1), StoreRegistry.ALL);
     final List<Start> starts = new ArrayList<>();
     /** Refuses all writes of records. */
     @Nullable CallError refusal;
+    /** The shards whose blocks fail at all replicas. */
+    final BitSet failing = new BitSet();
+    /** The shards whose blocks end their process after a second. */
+    final BitSet crashing = new BitSet();
+    /** When processes have ended because of that. */
+    final List<Double> crashes = new ArrayList<>();
+    /** The times and the readiness of the replicas that join next. */
+    ReplicaTimes times = ReplicaTimes.DEFAULT;
+    boolean isReady = true;
 
     private final List<Pod> pods = new ArrayList<>();
     private final SeededRandom random = new SeededRandom(1);
@@ -65,6 +77,7 @@ final class Fleet {
     Pod join(String identity, GroupSettings settings) {
         pods.add(new Pod(identity, settings));
         pods.getLast().claim.begin();
+        pods.getLast().ping();
         return pods.getLast();
     }
 
@@ -92,6 +105,19 @@ final class Fleet {
     List<Integer> shares() {
         return pods.stream().filter(pod -> pod.isAlive && pod.ending == null).map(pod -> pod.blocks.size())
                 .toList();
+    }
+
+    int running() {
+        return shares().stream().mapToInt(share -> share).sum();
+    }
+
+    /** Lets time pass until all shards have run for a second. */
+    void awaitRunning(int shardCount) {
+        for (int tenths = 0, good = 0; good < 10; tenths++) {
+            assertThat(tenths).as("the time until all shards run").isLessThan(1_200);
+            pass(0.1);
+            good = running() == shardCount ? good + 1 : 0;
+        }
     }
 
     ShardState stateOf(int shard) {
@@ -131,7 +157,11 @@ final class Fleet {
         final BitSet failing = new BitSet();
         boolean ignoresSignals;
         boolean isBlind;
+        /** Whether its member has release 0.8.0. */
+        boolean hasOldMember;
+        final PodStanding standing = new PodStanding(() -> nowNanos);
         boolean asksForShards = true;
+        boolean refusesWatches;
         int shardsInMemoryMax = Integer.MAX_VALUE;
         int reserved;
         @Nullable Ending ending;
@@ -142,6 +172,7 @@ final class Fleet {
         private final RequestWindow window = new RequestWindow(128);
         private final TreeMap<String, Claim.Call> waiting = new TreeMap<>();
         private Consumer<GroupView> changed = view -> {};
+        private Consumer<CallError> watchFailed = error -> {};
         private boolean isShowing;
         private boolean isAlive = true;
 
@@ -153,7 +184,32 @@ final class Fleet {
                             Bytes.of(new byte[Limits.SECRET_HASH_BYTES]))))
                     .reply()).session();
             this.id = Replica.id(session, OWNER);
-            this.claim = new GroupClaim(this, this, settings, id);
+            this.claim = new GroupClaim(this, this, settings, times, id);
+            standing.observe(false, isReady);
+            standing.probe().add(claim::problem);
+        }
+
+        private void ping() {
+            if (isAlive && ending == null) {
+                claim.pinged();
+                after(1_000 * MILLISECOND_NANOS, this::ping);
+            }
+        }
+
+        /** Why its readiness probe for work fails; empty if it passes. */
+        String probe() {
+            return standing.probe().ask(Timing.PROOF_NANOS);
+        }
+
+        void failAll() {
+            List.copyOf(blocks.keySet()).forEach(shard -> end(shard, new BlockEnd.Failed("down")));
+        }
+
+        /** Its sidecar refuses all watches from now on. */
+        void loseWatch() {
+            refusesWatches = true;
+            changed = view -> {};
+            watchFailed.accept(NO_WATCH);
         }
 
         void die() {
@@ -187,7 +243,11 @@ final class Fleet {
             if (!isShowing) {
                 isShowing = true;
                 soon(() -> {
-                    GroupView view = GroupReader.read(state, GROUP);
+                    GroupView all = GroupReader.read(state, GROUP);
+                    GroupView view = hasOldMember
+                            ? new GroupView(all.name(), all.revision(),
+                                    all.replicas().stream().map(Replica::withoutDetails).toList())
+                            : all;
                     isShowing = false;
                     if (!isBlind) {
                         after(MILLISECOND_NANOS, () -> changed.accept(view));
@@ -240,9 +300,23 @@ final class Fleet {
 
         @Override
         public Runnable watch(Consumer<GroupView> listener, Consumer<CallError> failed) {
+            if (refusesWatches) {
+                return soon(() -> failed.accept(NO_WATCH));
+            }
             changed = listener;
+            watchFailed = failed;
             showSoon();
             return () -> changed = view -> {};
+        }
+
+        @Override
+        public PodStanding standing() {
+            return standing;
+        }
+
+        @Override
+        public boolean isAsking() {
+            return asksForShards;
         }
 
         @Override
@@ -259,8 +333,16 @@ final class Fleet {
                             : !other.blocks.isEmpty());
             starts.add(new Start(identity, shard, nowNanos / 1e9));
             blocks.put(shard, token);
-            if (failing.get(shard)) {
+            if (failing.get(shard) || Fleet.this.failing.get(shard)) {
                 soon(() -> end(shard, new BlockEnd.Failed("broken")));
+            }
+            if (crashing.get(shard)) {
+                after(1_000 * MILLISECOND_NANOS, () -> {
+                    if (blocks.containsKey(shard)) {
+                        crashes.add(nowNanos / 1e9);
+                        die();
+                    }
+                });
             }
             return true;
         }

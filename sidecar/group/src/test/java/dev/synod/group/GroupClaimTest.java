@@ -8,6 +8,7 @@ import dev.synod.group.Fleet.Pod;
 import dev.synod.group.Fleet.Start;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Warning;
+import dev.synod.group.ReplicaDetails.Obstacle;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
@@ -49,7 +50,7 @@ final class GroupClaimTest {
 
         fleet.pass(30);
 
-        assertThat(fleet.shares()).containsExactly(22, 21, 21);
+        assertThat(fleet.shares()).containsExactlyInAnyOrder(22, 21, 21);
         assertThat(fleet.starts).hasSize(64).allMatch(start -> start.atSeconds() < 3.5);
     }
 
@@ -170,79 +171,104 @@ final class GroupClaimTest {
     }
 
     @Test
-    void aShardThatFailsMovesAndTheGroupBecomesEvenAgain() {
-        Pod pod = fleet.settled(3, 9).getFirst();
+    void aBlockIsNotStuckWithinItsTimeToFinish() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, 100 * Timing.SECOND_NANOS, 0);
+        Pod slow = fleet.settled(1, 1).getFirst();
+        slow.ignoresSignals = true;
 
-        pod.end(0, new BlockEnd.Failed("no connection"));
-        fleet.pass(0.5);
-        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.FAILING);
-        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().record().error())
-                .isEqualTo("shard 0: no connection");
-        fleet.pass(30);
-        assertThat(fleet.starts).singleElement().matches(start -> !start.pod().equals("old-0"));
-        fleet.pass(60);
+        slow.claim.leave();
+        fleet.pass(99);
+        assertThat(slow.warnings).isEmpty();
 
-        assertThat(fleet.shares()).containsOnly(3);
+        fleet.pass(3);
+        assertThat(slow.warnings).containsExactly(new Warning.Stuck(0));
     }
 
     @ParameterizedTest
-    @CsvSource({"3, 16, 0.5", "3, 16, 2", "5, 64, 0.5", "5, 64, 30"})
-    void aFailureOfAllWorkGivesNoReplicaTwiceItsShare(int replicas, int shardCount, double seconds) {
-        List<Pod> pods = fleet.settled(replicas, shardCount);
-        for (Pod pod : pods) {
-            pod.failing.set(0, shardCount);
-            List.copyOf(pod.blocks.keySet()).forEach(shard -> pod.end(shard, new BlockEnd.Failed("down")));
-            fleet.pass(0.1);
+    @ValueSource(ints = {0, 120})
+    void aNewReplicaTakesShardsFromOthersAfterItsOwnTime(int seconds) {
+        fleet.settled(1, 4);
+        fleet.times = new ReplicaTimes(seconds * Timing.SECOND_NANOS, Timing.STUCK_NANOS, 0);
+
+        fleet.join("new", 4);
+        fleet.pass(seconds + 1);
+
+        assertThat(fleet.starts).hasSize(2).allMatch(start -> start.atSeconds() >= 15 + seconds);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRestartOfAStatefulSetMovesEachShardOnceIfShardsWaitForTheirIdentity(boolean isKilled) {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 60);
+        List<Pod> old = fleet.settled(3, 12);
+
+        for (int i = 0; i < 3; i++) {
+            int shard = old.get(i).blocks.firstKey();
+            Runnable end = isKilled ? old.get(i)::die : old.get(i).claim::leave;
+            end.run();
+            fleet.pass(20);
+            assertThat(fleet.stateOf(shard)).isEqualTo(ShardState.STARTING);
+            fleet.isReady = false;
+            Pod back = fleet.join("old-" + i, 12);
+            fleet.pass(15);
+            back.standing.observe(false, true);
+            fleet.pass(2);
+            assertThat(back.blocks).hasSize(4).containsKey(shard);
         }
-        fleet.pass(seconds);
-
-        pods.forEach(pod -> pod.failing.clear());
-        fleet.pass(60);
-        assertThat(fleet.shares()).allMatch(share -> share > 0 && share < 2 * shardCount / replicas);
-
         fleet.pass(120);
-        assertThat(fleet.shares()).allMatch(share -> Math.abs(share * replicas - shardCount) < replicas);
+
+        assertThat(startedShards()).hasSize(12).doesNotHaveDuplicates();
     }
 
     @Test
-    void aShardThatFailsEverywhereMovesNoOtherShard() {
-        List<Pod> pods = fleet.settled(5, 64);
-        pods.forEach(pod -> pod.failing.set(0));
-
-        pods.getFirst().end(0, new BlockEnd.Failed("poison"));
-        fleet.pass(3_600);
-
-        assertThat(startedShards()).containsOnly(0).hasSizeLessThan(70);
-        assertThat(fleet.starts.stream().map(Start::pod).distinct()).hasSize(5);
-        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.FAILING);
-    }
-
-    @Test
-    void aBrokenReplicaReturnsItsShareAndLaterTriesOnlySingleShards() {
-        fleet.settled(3, 64);
-        Pod broken = fleet.join("broken", 64);
-        broken.failing.set(0, 64);
-
+    void shardsStopWaitingForAnIdentityThatDoesNotReturn() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 60);
+        fleet.settled(3, 12).getFirst().claim.leave();
         fleet.pass(30);
-        assertThat(fleet.shares()).containsExactlyInAnyOrder(22, 21, 21, 0);
-        assertThat(fleet.starts).filteredOn(start -> start.pod().equals("broken")).hasSize(16);
-        fleet.starts.clear();
-        fleet.pass(3_600);
-        assertThat(fleet.starts).filteredOn(start -> start.pod().equals("broken")).hasSizeBetween(1, 12);
+        fleet.join("stranger", 12);
 
-        broken.failing.clear();
-        fleet.pass(1_100);
-        assertThat(fleet.shares()).containsOnly(16);
+        fleet.pass(32);
+
+        assertThat(fleet.shares()).containsExactly(4, 4, 4);
     }
 
     @Test
-    void theShardsOfAClientThatAsksForNoneGoToOthers() {
+    void aReplicaWhoseClientAsksForNoShardGivesThemBackAndSaysWhy() {
         fleet.join("a", 8);
-        fleet.join("b", 8).asksForShards = false;
+        Pod hung = fleet.join("b", 8);
+        hung.asksForShards = false;
 
-        fleet.pass(20);
+        fleet.pass(12);
+        assertThat(fleet.shares()).containsExactly(8, 0);
+        assertThat(hung.warnings).containsExactly(new Warning.Hindered(Obstacle.NOT_ASKING));
+        fleet.starts.clear();
+        fleet.pass(600);
+        assertThat(fleet.starts).isEmpty();
+
+        hung.asksForShards = true;
+        hung.claim.asked();
+        fleet.pass(1);
+        assertThat(fleet.shares()).containsExactly(4, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaWithoutAWatchIsShownWithThatReasonAndGetsNoShard(boolean hasJoined) {
+        List<Pod> old = fleet.settled(2, 8);
+        Pod blind = fleet.join("blind", 8);
+        fleet.pass(hasJoined ? 1 : 0);
+
+        blind.loseWatch();
+        fleet.pass(15);
+        old.getFirst().die();
+        fleet.pass(0.2);
 
         assertThat(fleet.shares()).containsExactly(8, 0);
+        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().details().obstacle())
+                .isEqualTo(Obstacle.NO_WATCH);
+        blind.refusesWatches = false;
+        fleet.pass(30);
+        assertThat(fleet.shares()).containsExactly(4, 4);
     }
 
     @Test
@@ -253,7 +279,7 @@ final class GroupClaimTest {
 
         fleet.pass(20);
         assertThat(fleet.shares()).containsExactly(7, 1);
-        assertThat(small.warnings).contains(new Warning.NoMemory());
+        assertThat(small.warnings).contains(new Warning.Hindered(Obstacle.NO_MEMORY));
 
         small.shardsInMemoryMax = 8;
         fleet.pass(2);

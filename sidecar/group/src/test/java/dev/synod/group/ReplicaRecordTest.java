@@ -3,16 +3,27 @@ package dev.synod.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Followed;
+import dev.synod.group.ReplicaDetails.Health;
+import dev.synod.group.ReplicaDetails.Obstacle;
 import dev.synod.state.GroupNames;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaRecordTest {
     private static final ReplicaRecord SMALL = new ReplicaRecord(
             new GroupSettings(64, 3, Bytes.of(new byte[] {'v'}), BitSet.valueOf(new long[] {1})),
-            ReplicaState.SETTLED, BitSet.valueOf(new long[] {2}), "e", BitSet.valueOf(new long[] {4}));
+            ReplicaState.SETTLED, BitSet.valueOf(new long[] {2}), "e", BitSet.valueOf(new long[] {4}), null);
+    private static final ReplicaRecord DETAILED = new ReplicaRecord(SMALL.settings(), SMALL.state(),
+            SMALL.failed(), SMALL.error(), SMALL.stuck(),
+            new ReplicaDetails(true, Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
+                    BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
+                    List.of(-1)));
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -21,10 +32,18 @@ final class ReplicaRecordTest {
     }
 
     @Test
-    void fieldsOfALaterReleaseAreIgnored() {
-        byte[] bytes = SMALL.encode().array();
+    void theDetailsFollowTheFieldsThatEarlierReleasesRead() {
+        assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
+                .isEqualTo(HexFormat.of().formatHex(SMALL.encode().array())
+                        + "0102010305000000010000000801000000100600000007000000080000000900000001ffffffff");
+    }
 
-        assertThat(ReplicaRecord.decode(Bytes.of(Arrays.copyOf(bytes, bytes.length + 9)))).isEqualTo(SMALL);
+    @Test
+    void fieldsOfALaterReleaseAreIgnored() {
+        byte[] bytes = DETAILED.encode().array();
+
+        assertThat(ReplicaRecord.decode(Bytes.of(Arrays.copyOf(bytes, bytes.length + 9))))
+                .isEqualTo(DETAILED);
     }
 
     @Test
@@ -43,9 +62,14 @@ final class ReplicaRecordTest {
         var settings = new GroupSettings(GroupSettings.SHARDS_MAX, GroupSettings.SHARDS_MAX,
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), all);
 
-        var largest =
-                new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all);
+        var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
+                Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1));
 
+        var largest =
+                new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,
+                        details).fitting();
+
+        assertThat(largest.error()).startsWith("shard 1023: xxx");
         assertThat(largest.encode().length()).isLessThanOrEqualTo(GroupNames.RECORD_BYTES_MAX);
     }
 }

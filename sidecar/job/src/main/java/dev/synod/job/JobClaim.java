@@ -6,6 +6,7 @@ import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
+import dev.synod.claim.Standing;
 import dev.synod.job.JobOwner.Ending;
 import dev.synod.job.JobOwner.Signal;
 import dev.synod.job.Run.Outcome;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   runs, because the next holder of the lock must record a lost run.
  *   <li>With the lock it reads again, and stores the changes on the condition that the record and the lock
  *   are unchanged. Only then does it start the run. If none is due, it releases the lock and sleeps.
+ *   <li>In a pod that is not ready, it first waits without the lock. It starts the run only if the record has
+ *   not changed by then, because no ready pod has taken it. In a copy of a pod, it only reads.
  *   <li>If the cluster is too full for the start of a job that exists, it keeps the lock and tries again at
  *   each ping. Only the lock can then show that the job is wanted, and must not be pruned.
  *   <li>After any failed write it reads again, and recognizes its own run by the token.
@@ -40,10 +43,16 @@ public final class JobClaim {
     /** The jobs of one session together poll at most 20 times a second. */
     private static final long POLL_NANOS_PER_JOB = 50 * MILLISECOND_NANOS;
 
+    /** A ready pod notices a run within a second. Those with their own scheduler ask at the same time. */
+    private static final long YIELD_NANOS = 3_000 * MILLISECOND_NANOS;
+    private static final long LIMITED_YIELD_NANOS = 1_000 * MILLISECOND_NANOS;
+
     private enum Phase {
         /** Reads the record without the lock. */
         READING,
         SLEEPING,
+        /** Leaves a run that is due to the ready pods. */
+        YIELDING,
         QUEUED,
         /** Has the lock, and waits for a sign of life. A frozen client would lose the run. */
         PAUSED,
@@ -84,6 +93,9 @@ public final class JobClaim {
     private boolean isUncertain;
     /** The trigger that waited before its run. A run does not store whether that was for a past time. */
     private @Nullable Trigger waited;
+    /** The revision of the record whose run it has left to others; -1 for none. */
+    private long yieldedRevision = -1;
+    private boolean isYielding;
     private boolean hasStarted;
     private long startedNanos;
     private long durationMillis;
@@ -219,6 +231,7 @@ public final class JobClaim {
         switch (next) {
             case READING, UPDATING -> step.read();
             case SLEEPING -> sleep();
+            case YIELDING -> step.after(yieldNanos(), () -> enter(Phase.READING));
             case QUEUED -> lock.request(isLimited() ? Math.max(0, leftNanos()) : Claim.UNLIMITED);
             case RELEASING -> {
                 token = 0;
@@ -248,9 +261,17 @@ public final class JobClaim {
         }
     }
 
+    /** The run must still be due afterwards, so it waits for at most 3/4 of the catch-up. */
+    private long yieldNanos() {
+        return Math.min(isLimited() ? LIMITED_YIELD_NANOS : YIELD_NANOS,
+                Math.min(settings.stored.catchUpSeconds(), 60) * 750 * MILLISECOND_NANOS);
+    }
+
     private void released() {
         if (outcome == null) {
-            enter(Phase.SLEEPING);
+            Phase next = isYielding ? Phase.YIELDING : Phase.SLEEPING;
+            isYielding = false;
+            enter(next);
             return;
         }
         stop();
@@ -308,13 +329,28 @@ public final class JobClaim {
         // Otherwise clients with different settings would overwrite each other at each poll.
         boolean canWait = phase == Phase.READING && isPoll && record.exists() && !record.isOfOldSidecar()
                 && wanted.runs().equals(record.runs()) && wanted.requests().equals(record.requests());
-        if (canWait || wanted.equals(record) && !isUncertain) {
+        boolean hasNoRun =
+                outcome == null && !isUncertain && (token == 0 || record.runningWith(token) == null);
+        if (canWait || wanted.equals(record) && !isUncertain
+                || hasNoRun && owner.standing() == Standing.COPY) {
             current(record);
+        } else if (hasNoRun && wouldStart(record, wanted) && owner.standing() == Standing.NOT_READY
+                && value.revision() != yieldedRevision) {
+            yieldedRevision = value.revision();
+            isYielding = token != 0;
+            isPoll = false;
+            enter(isYielding ? Phase.RELEASING : Phase.YIELDING);
         } else if (phase == Phase.READING) {
             enter(Phase.QUEUED);
         } else {
             step.write(wanted, value.revision()); // the new revision also stops an earlier write
         }
+    }
+
+    /** Without the lock, it cannot know whether a run in the record is lost. */
+    private boolean wouldStart(JobRecord record, JobRecord wanted) {
+        return wanted.runs().stream().anyMatch(run -> run.outcome() == Outcome.RUNNING)
+                && (token != 0 || record.runs().stream().noneMatch(run -> run.outcome() == Outcome.RUNNING));
     }
 
     /** The cluster has this record, and it needs no change. */

@@ -2,6 +2,7 @@ package dev.synod.job;
 
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.Standing;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +37,9 @@ public interface JobOwner {
 
     /** Returns whether the session has a guarantee, which shows that a quorum works. */
     boolean isGuaranteed();
+
+    /** Returns the standing of the pod for this job. */
+    Standing standing();
 
     /** The client may start this run. This happens at most once. */
     void started(Run run);

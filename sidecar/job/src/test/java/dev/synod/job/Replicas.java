@@ -4,6 +4,7 @@ import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
+import dev.synod.claim.Standing;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -160,6 +161,7 @@ final class Replicas {
         final List<CallError> doubts = new ArrayList<>();
         long skewSeconds;
         boolean isFrozen;
+        Standing standing = Standing.READY;
         final String identity;
         final JobSettings settings;
         private final SteadyClock clock = new SteadyClock();
@@ -201,6 +203,11 @@ final class Replicas {
         void kill() {
             claim().stop();
             steps.add(() -> leave(this));
+        }
+
+        @Override
+        public Standing standing() {
+            return standing;
         }
 
         @Override

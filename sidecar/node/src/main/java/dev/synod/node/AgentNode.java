@@ -11,8 +11,10 @@ import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.LeaderSettings;
 import dev.synod.node.leader.LeadingRoute;
-import dev.synod.node.probe.FirstStart;
+import dev.synod.node.pod.PodObserver;
+import dev.synod.node.pod.WorkRoute;
 import dev.synod.node.probe.Metrics;
+import dev.synod.node.probe.Milestone;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
 import dev.synod.node.registry.FrontEndRegistry;
@@ -95,16 +97,19 @@ public final class AgentNode implements Running {
         FrontEndRegistry.ALL.forEach(front -> front.atAgent(sidecar, agent.upstream()));
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
+        PodObserver pod =
+                PodObserver.start(settings, agent.common().standing(), runtime.loop(), runtime.bulk()::every);
         Campaign campaign =
                 LeaderSettings.hasGate(settings)
-                        ? runtime.own(ports.gate(agent, runtime.probes(), security, metrics))
+                        ? runtime.own(ports.gate(agent, pod, runtime.probes(), security, metrics))
                         : null;
-        var firstStart = new FirstStart(settings.path(Setting.STARTED_FILE));
+        var firstStart = new Milestone(settings.path(Setting.STARTED_FILE), "for a member");
         var leading = new LeadingRoute(settings, campaign, served.probeRoutes());
         var probes = new Probes(runtime.probes().next(), runtime.loop(),
                 () -> ports.areOpen() && firstStart.isOver(agent.wasAnswered()),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
                 campaign == null ? leading : campaign.withNotice(leading));
+        probes.workBy(new WorkRoute(settings, agent.common().standing().probe()));
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
         AtomicBoolean resigning = new AtomicBoolean();
         if (jobs != null || campaign != null) {

@@ -15,6 +15,7 @@ import dev.synod.node.loop.MemberHost;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.node.loop.ThreadPause;
+import dev.synod.node.pod.WorkRoute;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
@@ -143,10 +144,11 @@ public final class Node implements Running {
             metrics.ofCertificate(security::chain);
             AdminIdentity identity = new AdminIdentity(settings.text(Setting.CLUSTER_NAME),
                     settings.memberName(), Version.current(), System.nanoTime());
-            ports.probes(new ProbeServer(new Probes(runtime.probes().next(), loop,
+            var probes = new Probes(runtime.probes().next(), loop,
                     () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
-                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, served.probeRoutes())),
-                    runtime.probes());
+                    () -> ports.areOpen() && ready.getAsBoolean(), metrics, served.probeRoutes());
+            probes.workBy(new WorkRoute(settings, api.common().standing().probe()));
+            ports.probes(new ProbeServer(probes), runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
                     served, security);
             ports.peers(links, api, served, security);

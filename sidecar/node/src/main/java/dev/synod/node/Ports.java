@@ -13,6 +13,7 @@ import dev.synod.node.job.PodJobs;
 import dev.synod.node.leader.Campaign;
 import dev.synod.node.leader.GatePorts;
 import dev.synod.node.leader.LeadingRoute;
+import dev.synod.node.pod.PodObserver;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
@@ -285,20 +286,21 @@ public final class Ports implements AutoCloseable {
     }
 
     /** Opens the ports of the gate and the route. The caller closes them with the campaign. */
-    Campaign gate(ServedApi agent, EventLoopGroup checks, PeerSecurity security, Metrics metrics)
-            throws StartException {
+    Campaign gate(ServedApi agent, PodObserver pod, EventLoopGroup checks, PeerSecurity security,
+            Metrics metrics) throws StartException {
         Campaign campaign =
-                Campaign.start(settings, agent, loops.next(), checks, security, new GatePorts.Addresses() {
-                    @Override
-                    public InetSocketAddress of(Setting setting) throws StartException {
-                        return address(setting);
-                    }
+                Campaign.start(settings, agent, pod, loops.next(), checks, security,
+                        new GatePorts.Addresses() {
+                            @Override
+                            public InetSocketAddress of(Setting setting) throws StartException {
+                                return address(setting);
+                            }
 
-                    @Override
-                    public StartException refused(Setting setting, int port, IOException cause) {
-                        return Ports.this.refused(setting, port, cause);
-                    }
-                }, metrics.registry());
+                            @Override
+                            public StartException refused(Setting setting, int port, IOException cause) {
+                                return Ports.this.refused(setting, port, cause);
+                            }
+                        }, metrics.registry());
         bound.putAll(campaign.addresses());
         return campaign;
     }

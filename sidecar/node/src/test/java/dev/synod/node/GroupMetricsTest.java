@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
+import dev.synod.claim.Standing;
 import dev.synod.group.Replica;
+import dev.synod.group.ReplicaDetails;
 import dev.synod.group.ReplicaState;
 import dev.synod.member.Answer;
 import dev.synod.state.Command;
@@ -15,6 +17,7 @@ import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -34,7 +37,9 @@ final class GroupMetricsTest {
         var out = new ByteWriter(16);
         out.writeByte(1);
         out.writeByte(ReplicaState.SETTLED.ordinal());
-        IntStream.of(shards, maxShards, 0, 0, 0, 0, 0).forEach(out::writeNaturalInt);
+        IntStream.of(shards, maxShards, 0, 0, 0).forEach(out::writeNaturalInt);
+        out.writeText("", 0);
+        out.writeSizedBytes(Bytes.EMPTY);
         return Bytes.of(out.toArray());
     }
 
@@ -49,6 +54,23 @@ final class GroupMetricsTest {
                         Command.Commit.of(Request.unremembered(session), puts.toArray(Operation[]::new))))
                         .isNotInstanceOf(Reply.Refused.class));
         return session;
+    }
+
+    /** Stores a group of eight shards, whose shard 5 has ended two replicas. */
+    static void storeCrashing(Node member) {
+        long session = store(member, 1, "shop/orders", 8, 0);
+        var details = new ReplicaDetails(true, Standing.READY, ReplicaDetails.Health.WORKING,
+                ReplicaDetails.Obstacle.NONE, 0, new BitSet(), BitSet.valueOf(new long[] {1 << 5}), 2,
+                new ReplicaDetails.Followed(0, 0), 0, List.of());
+        var out = new ByteWriter(32);
+        out.writeBytes(record(8, 0));
+        out.writeBytes(details.encode());
+        reply(member, Command.Commit.of(Request.unremembered(session),
+                new Operation.Put(
+                        GroupNames.stored("shop/orders", GroupNames.REPLICA + Replica.id(session, "1")),
+                        Bytes.of(out.toArray()), session)));
+        reply(member, new Command.AcquireLock(Request.unremembered(session),
+                "shop/_synod-group/orders/shard-8-5", "1", LockMode.EXCLUSIVE, 1, true));
     }
 
     private static List<String> seriesWith(Node member, String text) {
@@ -73,6 +95,18 @@ final class GroupMetricsTest {
 
             reply(member, new Command.CloseSession(session));
             assertThat(seriesWith(member, "synod_groups 0")).hasSize(1);
+        }
+    }
+
+    @Test
+    void theShardThatEndsItsReplicasIsNamed() throws Exception {
+        try (var cluster = new Cluster(folder, 1)) {
+            Node member = cluster.nodes.get(cluster.awaitLeader());
+            storeCrashing(member);
+
+            assertThat(seriesWith(member, "synod_group_crashing_shard")).contains(
+                    "synod_group_crashing_shard{orders,shop} 5.0",
+                    "synod_group_shards{orders,shop,crashing} 1.0");
         }
     }
 

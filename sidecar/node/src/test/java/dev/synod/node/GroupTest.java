@@ -273,7 +273,7 @@ final class GroupTest {
             line = client.next();
         }
 
-        assertThat(line.toString()).contains("takes no further shard, because its sidecar has no memory");
+        assertThat(line.toString()).contains("takes no further shard: its sidecar has no memory");
     }
 
     @Test

@@ -58,7 +58,7 @@ final class MetricsDocumentTest {
             int leader = cluster.awaitLeader();
             JobMetricsTest.storeStoppingJob(cluster, leader);
             Node member = cluster.nodes.get(leader);
-            GroupMetricsTest.store(member, 1, "shop/orders", 1, 0);
+            GroupMetricsTest.storeCrashing(member);
             member.metrics().ofLog(() -> 0);
             try (AgentNode agent = AgentNode.start(
                     Cluster.settings(folder, "agent").with(Setting.FORM, "agent")
@@ -70,7 +70,8 @@ final class MetricsDocumentTest {
                             .with(Setting.LEADER_PORT, Integer.toString(member.ports().ofProbes())),
                     (code, text, cause) -> {})) {
                 return JobMetricsTest.metricsWith(member, "synod_job_stopping")
-                        + JobMetricsTest.metricsWith(member, "synod_group_shards") + scrape(http, agent);
+                        + JobMetricsTest.metricsWith(member, "synod_group_crashing_shard")
+                        + scrape(http, agent);
             }
         }
     }

@@ -358,6 +358,17 @@ final class PodJobsTest {
     }
 
     @Test
+    void aPodThatIsNotReadyRunsTheJobIfNoOtherOneDoes(@TempDir Path pod) throws Exception {
+        Files.writeString(pod.resolve("candidate"), "shared");
+        Files.writeString(pod.resolve("not-ready"), "true");
+        start("", Map.of(Setting.POD_FILES, pod.toString()));
+
+        nextRun().answer(OK);
+
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED).getAttempt()).isEqualTo(1);
+    }
+
+    @Test
     void onlyTheFirstAgentOfAPodWaitsForAMember(@TempDir Path pod) throws Exception {
         String file = pod.resolve("started").toString();
         start("", Map.of(Setting.STARTED_FILE, file));

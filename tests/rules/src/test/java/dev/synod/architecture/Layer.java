@@ -27,7 +27,7 @@ enum Layer {
     AGENT("dev.synod.agent", "dev.synod.bytes", "dev.synod.member", "java.lang..", "java.util",
             "java.util.function", "java.security"), // secrets are compared in constant time
     FRAMING("dev.synod.agent.framing", "java.lang..", "java.util", "java.nio"),
-    CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function"),
+    CLAIM("dev.synod.claim", "java.lang..", "java.util", "java.util.function", "java.util.stream"),
     JOB("dev.synod.job", "dev.synod.claim", "java.lang..", "java.util", "java.util.function",
             "java.util.regex", "java.util.stream", "java.time..", "java.math"),
     GROUP("dev.synod.group", "dev.synod.bytes", "dev.synod.state", "dev.synod.claim", "java.lang..",

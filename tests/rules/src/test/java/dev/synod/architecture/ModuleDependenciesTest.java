@@ -53,7 +53,7 @@ final class ModuleDependenciesTest {
             new Rule("dev.synod.node.rpc", "dev.synod.node.core", "dev.synod.node.access",
                     "dev.synod.node.tls",
                     "dev.synod.api", "dev.synod.coordination.v1", "dev.synod.state", "dev.synod.member",
-                    "dev.synod.group", "dev.synod.bytes", "io.grpc",
+                    "dev.synod.claim", "dev.synod.group", "dev.synod.bytes", "io.grpc",
                     "io.netty", "com.google", "org.slf4j", "javax", "jdk.net", "com.sun.management"),
             // These commands are ordinary clients: they do not use the code of a member.
             ofClientCommands("lock"), ofClientCommands("election"), ofClientCommands("session"),

@@ -72,7 +72,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
-        all.add(forwarding.service(ElectionServiceGrpc.getServiceDescriptor()));
+        all.add(common.withoutCopies(forwarding.service(ElectionServiceGrpc.getServiceDescriptor())));
         all.add(forwarding.service(ValueServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(JobServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(GroupServiceGrpc.getServiceDescriptor()));

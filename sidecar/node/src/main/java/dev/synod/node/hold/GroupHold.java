@@ -6,6 +6,7 @@ import dev.synod.api.ClaimCalls;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.PodStanding;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.GroupServiceGrpc;
@@ -24,6 +25,7 @@ import dev.synod.group.GroupOwner;
 import dev.synod.group.GroupSettings;
 import dev.synod.group.GroupView;
 import dev.synod.group.Replica;
+import dev.synod.group.ReplicaTimes;
 import dev.synod.node.rpc.GroupMessages;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
@@ -48,6 +50,7 @@ final class GroupHold extends Hold implements GroupOwner {
     /** The holds of the blocks that run, by shard. */
     private final Map<Integer, ShardHold> blocks = new HashMap<>();
     private int reserved;
+    private Runnable leaveProbe = () -> {};
     /** The notice that is being passed to the claim. */
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
 
@@ -61,7 +64,15 @@ final class GroupHold extends Hold implements GroupOwner {
                 new GroupSettings(group.getShards(), group.getMaxShards(),
                         Bytes.of(request.getValue().toByteArray()),
                         GroupMessages.shards(group.getPreviousShardsList())),
-                id);
+                times(group), id);
+    }
+
+    private static ReplicaTimes times(GroupSpec group) {
+        ReplicaTimes usual = ReplicaTimes.DEFAULT;
+        return new ReplicaTimes(
+                group.hasSettleAfter() ? Durations.toNanos(group.getSettleAfter()) : usual.settleNanos(),
+                Math.max(usual.finishNanos(), Durations.toNanos(group.getFinishWithin())),
+                (int) Math.ceilDiv(Durations.toMillis(group.getReturnWithin()), 1_000));
     }
 
     // From the stream.
@@ -69,6 +80,10 @@ final class GroupHold extends Hold implements GroupOwner {
     @Override
     void begin() {
         if (stream.groups().add(name, this)) {
+            leaveProbe = standing().probe().add(nanos -> {
+                String problem = claim.problem(nanos);
+                return problem.isEmpty() ? "" : "in the group %s, %s".formatted(name, problem);
+            });
             claim.begin();
             return;
         }
@@ -84,6 +99,10 @@ final class GroupHold extends Hold implements GroupOwner {
 
     void asked() {
         claim.asked();
+    }
+
+    void pinged() {
+        claim.pinged();
     }
 
     @Override
@@ -108,6 +127,7 @@ final class GroupHold extends Hold implements GroupOwner {
 
     @Override
     void stop() {
+        leaveProbe.run();
         claim.stop();
     }
 
@@ -165,6 +185,16 @@ final class GroupHold extends Hold implements GroupOwner {
         return fits;
     }
 
+    @Override
+    public PodStanding standing() {
+        return stream.service().standing();
+    }
+
+    @Override
+    public boolean isAsking() {
+        return stream.groups().isAsking(name);
+    }
+
     // The events of the claim.
 
     @Override
@@ -193,9 +223,9 @@ final class GroupHold extends Hold implements GroupOwner {
         ShardHold hold = blocks.get(shard);
         if (hold != null) {
             hold.signal(subject(shard) + switch (signal) {
-                case BALANCE -> " moves to a replica that has fewer shards";
+                case BALANCE -> " moves to another replica";
                 case LEAVING -> " moves, because this replica leaves the group";
-                case OTHER_COUNT -> " ends, because most replicas ask for another number of shards";
+                case OTHER_COUNT -> " ends, because most ready replicas ask for another number of shards";
             });
         }
     }
@@ -223,14 +253,19 @@ final class GroupHold extends Hold implements GroupOwner {
         stream.warn(switch (warning) {
             case Warning.OtherCount other -> """
                     this replica of the group %s gets no shards: it asks for %s, and %s are in force until \
-                    most replicas ask for another number"""
+                    most ready replicas ask for another number"""
                     .formatted(name, request.getGroup().getShards(), other.inForce());
-            case Warning.Stuck _ -> """
-                    a shard of the group %s cannot move, because its work has ignored the signal for 10 s; \
-                    end the work when it is signalled, and see synodctl group show""".formatted(name);
-            case Warning.NoMemory _ -> """
-                    this replica of the group %s takes no further shard, because its sidecar has no memory \
-                    for more holds; use more replicas or fewer shards""".formatted(name);
+            case Warning.Stuck _ ->
+                    """
+                            a shard of the group %s cannot move, because its work has ignored the signal for \
+                            too long; end the work when it is signalled, and see synodctl group show"""
+                            .formatted(name);
+            case Warning.Hindered hindered -> "this replica of the group %s takes no further shard: %s"
+                    .formatted(name, hindered.obstacle().text());
+            case Warning.Copy _ -> PodStanding.OF_COPY;
+            case Warning.Crashing crashing -> """
+                    shards of the group %s start after a pause, because their last %s owners have died; see \
+                    synodctl group show""".formatted(name, crashing.crashes());
             case Warning.Delayed delayed -> """
                     this replica of the group %s cannot take shards until the cluster is repaired or has \
                     space (%s)""".formatted(name, delayed.error().reason());
@@ -255,6 +290,7 @@ final class GroupHold extends Hold implements GroupOwner {
     }
 
     private void end(Status status, String reason) {
+        leaveProbe.run();
         stream.groups().remove(name, this);
         stream.forget(this);
         stream.ended(request.getId(), status, reason);

@@ -21,9 +21,11 @@ final class HoldMemory {
     private static final int SHARD_BYTES = 250;
     /** A replica keeps its record and a watch, and a few facts about each shard of its group. */
     private static final int GROUP_BYTES = 4_096;
-    private static final int GROUP_BYTES_PER_SHARD = 12;
+    private static final int GROUP_BYTES_PER_SHARD = 24;
     /** A bound key has a watch. */
     private static final int KEY_BYTES = 1_500;
+    /** Shards leave this much for locks, and for the holds that ask for the next shards. */
+    private static final int SPARE_BYTES = 40 << 10;
     private static final int CLIENT_BYTES = 512;
 
     private final SharedLimit.Use share;
@@ -61,7 +63,8 @@ final class HoldMemory {
     void giveBack(Hold hold) {
         Use use = Objects.requireNonNull(uses.get(hold.client));
         use.holds--;
-        share.giveBack(bytes(hold.request, use));
+        boolean isReserved = hold instanceof ShardHold shard && shard.isGranted();
+        share.giveBack(bytes(hold.request, use) - (isReserved ? ownBytes(hold.request) : 0));
         if (use.holds == 0) {
             uses.remove(hold.client);
             if (hold.client.equals(last)) {
@@ -70,17 +73,31 @@ final class HoldMemory {
         }
     }
 
-    /** Counts more or fewer claims for the shards of a group. Returns false if more do not fit. */
+    /** From now on, the hold of a shard uses the memory that its replica has reserved. */
+    void granted(ShardHold hold) {
+        share.giveBack(ownBytes(hold.request));
+    }
+
+    /** Reserves for more or fewer shards of a group, with their holds. Returns false if more do not fit. */
     boolean changeClaims(int change, String group) {
-        long bytes = (long) Math.abs(change) * (SHARD_CLAIM_BYTES + group.length());
-        if (change < 0) {
+        long bytes = (long) Math.abs(change) * (SHARD_CLAIM_BYTES + SHARD_BYTES + 2L * group.length());
+        if (change <= 0) {
             share.giveBack(bytes);
+            return true;
         }
-        return change <= 0 || share.take(bytes);
+        boolean fits = share.take(bytes + SPARE_BYTES);
+        if (fits) {
+            share.giveBack(SPARE_BYTES);
+        }
+        return fits;
     }
 
     /** The bytes that a hold adds to the other holds of its client. */
     private static int bytes(HoldRequest.Hold request, Use others) {
+        return ownBytes(request) + (others.holds == 0 ? others.bytes : 0);
+    }
+
+    private static int ownBytes(HoldRequest.Hold request) {
         int own = switch (request.getTargetCase()) {
             // A job also keeps its schedule in the form that it stores.
             case JOB -> JOB_BYTES + request.getJob().getSchedule().length();
@@ -90,6 +107,6 @@ final class HoldMemory {
             case KEY -> KEY_BYTES;
             case LOCK, ELECTION, TARGET_NOT_SET -> HOLD_BYTES;
         };
-        return own + request.getSerializedSize() + (others.holds == 0 ? others.bytes : 0);
+        return own + request.getSerializedSize();
     }
 }

@@ -1,5 +1,6 @@
 package dev.synod.node.hold;
 
+import dev.synod.claim.PodStanding;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.job.SteadyClock;
 import dev.synod.node.core.SharedLimit;
@@ -19,14 +20,16 @@ import java.util.function.Supplier;
  * @param eventLoop the event loop of the API
  * @param memory returns the memory for the holds of the stream that begins
  * @param clock the time of day for jobs
+ * @param standing decides which work the pod gets
  */
 public record HoldService(LocalClient.Factory clients, ApiSettings settings,
-        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory, SteadyClock clock) {
+        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory, SteadyClock clock,
+        PodStanding standing) {
     /** Returns the service, which works by calls to {@code services}. */
     public static ServerServiceDefinition of(List<ServerServiceDefinition> services, CommonApi api,
             ApiSettings settings, ScheduledExecutorService eventLoop) {
         var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop,
-                api.backlog()::holds, new SteadyClock());
+                api.backlog()::holds, new SteadyClock(), api.standing());
         return ServerServiceDefinition.builder(HoldServiceGrpc.getServiceDescriptor())
                 .addMethod(HoldServiceGrpc.getHoldMethod(),
                         (call, headers) -> new HoldStream(service, call, headers))

@@ -186,7 +186,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
                 .setSessionId(id).setJobs(true).setJobControl(true).setGroups(true)
-                .setLockSets(true).setBoundKeys(true);
+                .setLockSets(true).setBoundKeys(true).setGroupTimes(true);
         stream.send(response);
         stream.readOn();
     }

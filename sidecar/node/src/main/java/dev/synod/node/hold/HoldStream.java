@@ -2,6 +2,9 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.util.Durations;
+import dev.synod.claim.PodStanding;
+import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
@@ -11,6 +14,7 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobSpec;
 import dev.synod.group.GroupReader;
 import dev.synod.group.GroupSettings;
+import dev.synod.group.ReplicaTimes;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
@@ -164,8 +168,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     private void ping(HoldRequest.Ping ping) {
         session().ping(ping);
-        if (hasJobs && heardNanos - pingedNanos >= PING_NANOS_MIN) {
-            pingedNanos = heardNanos;
+        if (heardNanos - pingedNanos < PING_NANOS_MIN) {
+            return;
+        }
+        pingedNanos = heardNanos;
+        groups.pinged();
+        if (hasJobs) {
             for (Hold hold : List.copyOf(byOwner.values())) {
                 if (hold instanceof JobHold job) {
                     job.pinged(byOwner.size());
@@ -214,9 +222,16 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case KEY -> new KeyHold(this, client, request, owner);
             case LOCK, ELECTION, TARGET_NOT_SET -> new ClaimHold(this, client, request, owner);
         };
-        hasJobs |= job != null;
+        if (job != null && !hasJobs) {
+            hasJobs = true;
+            service.standing().clientStarted();
+        }
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
+        if ((request.hasElection() || request.getJobControl())
+                && service.standing().current() == Standing.COPY) {
+            warn(PodStanding.OF_COPY);
+        }
         hold.begin();
     }
 
@@ -240,7 +255,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             request.getLocksBuilder().setUnknownFields(none);
         }
         if (received.hasGroup()) {
-            request.getGroupBuilder().setUnknownFields(none);
+            GroupSpec.Builder group = request.getGroupBuilder().setUnknownFields(none);
+            group.getFinishWithinBuilder().setUnknownFields(none);
+            group.getReturnWithinBuilder().setUnknownFields(none);
+            if (group.hasSettleAfter()) {
+                group.getSettleAfterBuilder().setUnknownFields(none);
+            }
         }
         return request.build();
     }
@@ -331,6 +351,15 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             return invalid("previous_shards",
                     "has a number outside the %s shards".formatted(group.getShards()));
         }
+        if (!isAtMost(group.getFinishWithin(), ReplicaTimes.FINISH_SECONDS_MAX)) {
+            return invalid("finish_within", "is negative or too long; allowed: 0 to 24h");
+        }
+        if (!isAtMost(group.getSettleAfter(), ReplicaTimes.WAIT_SECONDS_MAX)) {
+            return invalid("settle_after", "is negative or too long; allowed: 0 to 1h");
+        }
+        if (!isAtMost(group.getReturnWithin(), ReplicaTimes.WAIT_SECONDS_MAX)) {
+            return invalid("return_within", "is negative or too long; allowed: 0 to 1h");
+        }
         if (request.getValue().size() > GroupSettings.VALUE_BYTES_MAX) {
             return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
                     "has %s bytes; allowed for a replica: at most %s".formatted(request.getValue().size(),
@@ -342,6 +371,11 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                     of groups have; choose another name""");
         }
         return refusalOfName("group", group.getName(), GroupHold.NAME_ADDITION_MAX);
+    }
+
+    private static boolean isAtMost(Duration time, long seconds) {
+        return Durations.isValid(time) && !Durations.isNegative(time)
+                && Durations.compare(time, Durations.fromSeconds(seconds)) <= 0;
     }
 
     /** The services would name a longer key or lock, which the client does not know. */
@@ -429,7 +463,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
     }
 
-    /** Sends a warning about a job or a group, unless the client has got it recently. */
+    /** Sends a warning about its work, unless the client has got it recently. */
     void warn(String message) {
         if (!warnings.contains(message.hashCode())) {
             warnings.addFirst(message.hashCode());

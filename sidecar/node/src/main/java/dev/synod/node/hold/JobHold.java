@@ -5,6 +5,7 @@ import com.google.protobuf.Timestamp;
 import dev.synod.api.ClaimCalls;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.GetValueRequest;
@@ -156,7 +157,13 @@ final class JobHold extends Hold implements JobOwner {
     }
 
     @Override
+    public Standing standing() {
+        return stream.service().standing().forSingleWork(name());
+    }
+
+    @Override
     public void started(Run run) {
+        stream.service().standing().started(name());
         hasStarted = true;
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getGrantedBuilder().setId(request.getId()).setFencingToken(run.token())

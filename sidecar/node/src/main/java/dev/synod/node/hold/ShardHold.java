@@ -21,6 +21,10 @@ final class ShardHold extends Hold {
         super(stream, client, request, owner);
     }
 
+    boolean isGranted() {
+        return ended != null;
+    }
+
     // From the stream.
 
     @Override
@@ -31,7 +35,7 @@ final class ShardHold extends Hold {
     @Override
     void drop(HoldRequest.Drop drop) {
         if (ended == null) {
-            stream.groups().remove(request.getShardOf(), this);
+            stream.groups().withdraw(request.getShardOf(), this);
         } else {
             ended.accept(switch (drop.getOutcome()) {
                 case JOB_OUTCOME_FAILED ->
@@ -57,6 +61,7 @@ final class ShardHold extends Hold {
 
     void grant(int shard, String lock, long token, Consumer<BlockEnd> atEnd) {
         ended = atEnd;
+        stream.memory().granted(this);
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getGrantedBuilder().setId(request.getId()).setFencingToken(token).setShard(shard)
                 .setLock(lock);

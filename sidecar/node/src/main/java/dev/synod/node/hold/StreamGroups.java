@@ -2,6 +2,7 @@ package dev.synod.node.hold;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +30,32 @@ final class StreamGroups {
 
     void add(String group, ShardHold hold) {
         waiting.computeIfAbsent(group, _ -> new ArrayDeque<>(1)).add(hold);
+        asked(group);
+    }
+
+    /** The client no longer waits with this hold. */
+    void withdraw(String group, ShardHold hold) {
+        remove(group, hold);
+        asked(group);
+    }
+
+    private void asked(String group) {
         GroupHold replica = newest.get(group);
         if (replica != null) {
             replica.asked();
         }
     }
 
-    void remove(String group, ShardHold hold) {
+    private void remove(String group, ShardHold hold) {
         waiting.computeIfPresent(group, (_, holds) -> holds.remove(hold) && holds.isEmpty() ? null : holds);
+    }
+
+    boolean isAsking(String group) {
+        return waiting.containsKey(group);
+    }
+
+    void pinged() {
+        List.copyOf(newest.values()).forEach(GroupHold::pinged);
     }
 
     /** Removes the hold that has waited the longest for a shard of this group; null if none waits. */

@@ -8,7 +8,6 @@ import dev.synod.job.InvalidJobException;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import dev.synod.node.leader.LeadingRoute;
-import dev.synod.node.leader.PodFiles;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.settings.Setting;
@@ -25,12 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the jobs of {@code --jobs}. Any thread may call its methods. */
 public final class PodJobs implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PodJobs.class);
     private static final long ANSWER_SECONDS = 10;
 
     private final List<JobRunner> runners;
@@ -101,7 +97,6 @@ public final class PodJobs implements AutoCloseable {
     public static PodJobs start(Settings settings, ServedApi api, EventLoopGroup loops, LeadingRoute leading,
             InetSocketAddress address) throws IOException, StartException {
         List<HttpJob> jobs = jobs(settings);
-        List<HttpJob> own = isCopy(settings) ? List.of() : jobs; // the hooks of a copy still need their port
         var finishWithin =
                 Duration.ofMillis(jobs.stream().mapToLong(HttpJob::finishWithinMillis).max().orElse(0));
         HookPort hooks = finishWithin.isZero() ? null : new HookPort(address);
@@ -111,28 +106,13 @@ public final class PodJobs implements AutoCloseable {
                         .setIdentity(settings.memberName())
                         .setNamespace(settings.text(Setting.JOBS_NAMESPACE)).build();
         var started = new PodJobs(
-                own.stream().map(job -> new JobRunner(job, settings, leading, open, client, loops)).toList(),
+                jobs.stream().map(job -> new JobRunner(job, settings, leading, open, client, loops)).toList(),
                 finishWithin, hooks);
         started.runners.forEach(JobRunner::start);
         if (hooks != null) {
             Thread.ofPlatform().daemon().name(settings.memberName() + "-hooks").start(hooks::run);
         }
         return started;
-    }
-
-    private static boolean isCopy(Settings settings) throws StartException {
-        try {
-            boolean isCopy = PodFiles.isCopy(settings.path(Setting.POD_FILES));
-            if (isCopy) {
-                LOG.warn("this pod runs no job, because it lacks the labels of Synod, as a debug copy does");
-            }
-            return isCopy;
-        } catch (IOException e) {
-            throw new StartException(ExitCode.CONFIGURATION,
-                    "the agent cannot read %s; mount the labels of its pod there: %s"
-                            .formatted(Setting.POD_FILES.flag(), e),
-                    e);
-        }
     }
 
     /** The address at which hooks wait, if it is open. */

@@ -5,10 +5,14 @@ import dev.synod.agent.CampaignRules;
 import dev.synod.agent.CampaignRules.Permit;
 import dev.synod.agent.CampaignRules.Status;
 import dev.synod.agent.Departure;
+import dev.synod.claim.PodStanding;
+import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.member.Moment;
 import dev.synod.node.core.StartException;
+import dev.synod.node.pod.PodFiles;
+import dev.synod.node.pod.PodObserver;
 import dev.synod.node.probe.ProbeAnswer;
 import dev.synod.node.probe.Probes;
 import dev.synod.node.rpc.LocalClient;
@@ -22,7 +26,6 @@ import dev.synod.spec.inject.PodProbe;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.EventLoopGroup;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
@@ -53,6 +56,8 @@ public final class Campaign implements AutoCloseable {
 
     private final Settings settings;
     private final LocalClient client;
+    private final PodObserver pod;
+    private final PodStanding standing;
     private final ScheduledExecutorService loop;
     private final EventLoopGroup checks;
     private final CampaignRules candidate;
@@ -75,18 +80,21 @@ public final class Campaign implements AutoCloseable {
     private @Nullable LocalHold stream;
     /** The fencing token of the stream; 0 until it is elected. */
     private long grantedToken;
-    private @Nullable PodFiles pod;
+    /** The last value of the annotation that asks for a handover. */
+    private String handover;
     // Only changes are logged.
     private boolean wasLeading;
     private boolean wasPassing = true;
-    private boolean wereFilesRead = true;
     private String lastLoss = "";
 
-    private Campaign(Settings settings, ServedApi api, ScheduledExecutorService loop, EventLoopGroup checks,
-            PeerSecurity security, GatePorts.Addresses addresses, MeterRegistry registry)
-            throws StartException {
+    private Campaign(Settings settings, ServedApi api, PodObserver pod, ScheduledExecutorService loop,
+            EventLoopGroup checks, PeerSecurity security, GatePorts.Addresses addresses,
+            MeterRegistry registry) throws StartException {
         this.settings = settings;
         this.client = LocalClient.ofThisProcess(api);
+        this.pod = pod;
+        this.standing = api.common().standing();
+        this.handover = pod.files().handover();
         this.loop = loop;
         this.checks = checks;
         this.candidate = new CampaignRules(settings.duration(Setting.LEADER_TTL).toNanos());
@@ -109,11 +117,10 @@ public final class Campaign implements AutoCloseable {
      * @param checks another one, so that a flood of calls does not fail the checks
      * @throws StartException if a port cannot be opened
      */
-    public static Campaign start(Settings settings, ServedApi api, ScheduledExecutorService loop,
-            EventLoopGroup checks, PeerSecurity security, GatePorts.Addresses addresses,
-            MeterRegistry registry)
-            throws StartException {
-        var campaign = new Campaign(settings, api, loop, checks, security, addresses, registry);
+    public static Campaign start(Settings settings, ServedApi api, PodObserver pod,
+            ScheduledExecutorService loop, EventLoopGroup checks, PeerSecurity security,
+            GatePorts.Addresses addresses, MeterRegistry registry) throws StartException {
+        var campaign = new Campaign(settings, api, pod, loop, checks, security, addresses, registry);
         Gauge.builder("synod.gate.leading", campaign, it -> it.permit.allows(now()) ? 1 : 0)
                 .description("agents with a gate: 1 while the gate forwards").register(registry);
         campaign.gateThread.start();
@@ -213,26 +220,12 @@ public final class Campaign implements AutoCloseable {
         new ApplicationCheck(checks, LeaderSettings.application(settings), sockets,
                 settings.text(Setting.LEADER_CHECK)).repeat(problem -> {
                     long generation = sockets.look().generation();
-                    readPodFiles();
                     after(0, () -> {
+                        sawPod(pod.files());
                         sawServer(generation);
                         checked(problem);
                     });
                 });
-    }
-
-    /** The kubelet replaces the files, so a read can fail. The previous content then stays in force. */
-    private void readPodFiles() {
-        try {
-            PodFiles files = PodFiles.read(settings.path(Setting.POD_FILES));
-            after(0, () -> sawPod(files));
-            wereFilesRead = true;
-        } catch (IOException e) {
-            if (wereFilesRead) {
-                LOG.warn("the agent cannot read {}: {}", Setting.POD_FILES.flag(), e.toString());
-            }
-            wereFilesRead = false;
-        }
     }
 
     static Moment now() {
@@ -290,15 +283,12 @@ public final class Campaign implements AutoCloseable {
     }
 
     private void sawPod(PodFiles files) {
-        if (!files.isCandidate() && (pod == null || pod.isCandidate())) {
-            LOG.warn("this pod does not campaign, because it lacks the label synod.dev/candidate");
-        }
-        if (pod != null && !files.handover().equals(pod.handover()) && !files.handover().isEmpty()) {
+        if (!files.handover().equals(handover) && !files.handover().isEmpty()) {
             LOG.info("the annotation synod.dev/handover has changed, so this pod hands over if it leads");
             candidate.handOver();
         }
         departure.labelled(files.isLeader(), System.nanoTime());
-        pod = files;
+        handover = files.handover();
     }
 
     private void checked(@Nullable String problem) {
@@ -341,8 +331,8 @@ public final class Campaign implements AutoCloseable {
 
     void advance() {
         // A leader whose route cannot observe the election could not announce itself to the others.
-        candidate.eligible(pod != null && pod.isCandidate() && (watch == null || watch.wasAnswered()));
-        candidate.ready(pod != null && pod.isReady() && failingProbes.isEmpty());
+        candidate.eligible(standing.current() != Standing.COPY && (watch == null || watch.wasAnswered()));
+        candidate.ready(standing.current() == Standing.READY && failingProbes.isEmpty());
         CampaignRules.Step step = candidate.advance(now());
         permit = candidate.permit();
         admittingToken = candidate.admits() ? grantedToken : 0;

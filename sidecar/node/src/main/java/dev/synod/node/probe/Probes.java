@@ -33,12 +33,24 @@ public final class Probes {
     private final Metrics metrics;
     private final Routes elections;
     private @Nullable Supplier<String> reason;
+    private @Nullable Work work;
     private @Nullable Supplier<CompletableFuture<Boolean>> resignation;
 
     /** Answers the requests below {@code /v1/}. */
     public interface Routes {
         /** The answer to a request; it never fails. */
         CompletableFuture<ProbeAnswer> answer(String method, String uri);
+    }
+
+    /** Answers {@code /healthz/work}. */
+    public interface Work {
+        ProbeAnswer PASSED = ProbeAnswer.text(200, "the work of this pod has succeeded");
+
+        /** Whether it has passed before. Any thread may call it. */
+        boolean hasPassed();
+
+        /** The answer to a request. It is called on the event loop. */
+        ProbeAnswer ask(String uri);
     }
 
     /**
@@ -76,6 +88,11 @@ public final class Probes {
         resignation = resign;
     }
 
+    /** Serves {@code /healthz/work}. Call it before the port listens. */
+    public void workBy(Work route) {
+        work = route;
+    }
+
     /** Starts to observe the event loop. */
     void watch() {
         own.scheduleWithFixedDelay(this::beat, 0, BEAT_SECONDS, TimeUnit.SECONDS);
@@ -106,6 +123,13 @@ public final class Probes {
         if (!method.equals("GET") && !method.equals("HEAD")) {
             return now(405, "only GET is allowed here");
         }
+        Work route = work;
+        if (route != null && path.equals("/healthz/work")) {
+            // Once it has passed, it does not depend on the event loop either.
+            return route.hasPassed()
+                    ? CompletableFuture.completedFuture(Work.PASSED)
+                    : requests.put(() -> CompletableFuture.completedFuture(route.ask(uri)));
+        }
         // The startup probe of injected agents. Earlier releases ignore the query, and answer if they are
         // ready; their /healthz/started does not wait for a member.
         return switch (uri.equals("/healthz/ready?or=started") ? "/healthz/started" : path) {
@@ -124,8 +148,8 @@ public final class Probes {
             case "/metrics" -> requests.put(() -> metrics.scrape()
                     .thenApply(text -> new ProbeAnswer(200, METRICS_TYPE, text)));
             default -> now(404, """
-                    not found; use /healthz/live, /healthz/ready, /healthz/started, /metrics or \
-                    /v1/elections/{name}/is-leader""");
+                    not found; use /healthz/live, /healthz/ready, /healthz/started, /healthz/work, \
+                    /metrics or /v1/elections/{name}/is-leader""");
         };
     }
 

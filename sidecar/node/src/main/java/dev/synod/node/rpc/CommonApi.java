@@ -1,10 +1,12 @@
 package dev.synod.node.rpc;
 
+import dev.synod.claim.PodStanding;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.Caller;
 import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
@@ -30,6 +32,7 @@ public final class CommonApi {
     private final AuditLog audit;
     private final HealthReport health = new HealthReport();
     private final ServerTransportFilter filter;
+    private final PodStanding standing = new PodStanding(System::nanoTime);
 
     /**
      * Creates the common part of an API.
@@ -64,6 +67,16 @@ public final class CommonApi {
     /** The clients and their rights, for front ends whose requests are no calls of this API. */
     public Access access() {
         return access;
+    }
+
+    /** The standing of the pod of this sidecar. Use it on the event loop. */
+    public PodStanding standing() {
+        return standing;
+    }
+
+    /** The service of elections, in which a copy of a pod cannot campaign. */
+    public ServerServiceDefinition withoutCopies(ServerServiceDefinition elections) {
+        return ServerInterceptors.intercept(elections, new CopyCheck(standing));
     }
 
     /** The audit log of all front ends. */

@@ -7,6 +7,7 @@ import com.google.rpc.ErrorInfo;
 import com.google.rpc.QuotaFailure;
 import com.google.rpc.RetryInfo;
 import dev.synod.api.ErrorDetails;
+import dev.synod.claim.PodStanding;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
@@ -295,6 +296,11 @@ public final class Errors {
                 this sidecar is stopping and accepts no new calls; use another sidecar, or wait until this \
                 one has restarted""")
                 .retryable().raise();
+    }
+
+    static StatusRuntimeException podIsCopy() {
+        return new Problem(new Row(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_POD_IS_COPY),
+                PodStanding.OF_COPY).retryable().raise();
     }
 
     /** An agent cannot reach its member, or any member. */

@@ -10,6 +10,7 @@ import dev.synod.group.GroupSettings;
 import dev.synod.group.GroupView;
 import dev.synod.group.Plan;
 import dev.synod.group.Replica;
+import dev.synod.group.ReplicaDetails;
 import dev.synod.group.ReplicaRecord;
 import dev.synod.group.ReplicaState;
 import dev.synod.group.ShardState;
@@ -53,6 +54,11 @@ public final class GroupMessages {
                 .setShardCount(settings.shardCount()).setMaxShards(settings.maxShards())
                 .setError(record.error()).setUsesShardCount(replica.usesCount())
                 .setJoinRevision(replica.joinRevision());
+        ReplicaDetails details = record.details();
+        if (details != null) {
+            message.setObstacle(details.hindrance())
+                    .setDetails(ByteString.copyFrom(details.encode().array()));
+        }
         replica.held().stream().forEach(message::addShards);
         replica.awaited().stream().forEach(message::addAwaitedShards);
         record.failed().stream().forEach(message::addFailedShards);
@@ -63,7 +69,8 @@ public final class GroupMessages {
 
     /** Returns the view that a member has sent. */
     public static GroupView view(Group group, long revision) {
-        return new GroupView(revision, group.getReplicasList().stream().map(GroupMessages::replica).toList());
+        return new GroupView(group.getName(), revision,
+                group.getReplicasList().stream().map(GroupMessages::replica).toList());
     }
 
     private static Replica replica(GroupReplica message) {
@@ -76,7 +83,8 @@ public final class GroupMessages {
             case REPLICA_STATE_LEAVING, REPLICA_STATE_UNSPECIFIED, UNRECOGNIZED -> ReplicaState.LEAVING;
         };
         var record = new ReplicaRecord(settings, state, shards(message.getFailedShardsList()),
-                message.getError(), shards(message.getStuckShardsList()));
+                message.getError(), shards(message.getStuckShardsList()),
+                ReplicaDetails.decode(Bytes.of(message.getDetails().toByteArray()), settings.shardCount()));
         return new Replica(message.getId(), message.getIdentity(), message.getJoinRevision(), record,
                 shards(message.getShardsList()), shards(message.getAwaitedShardsList()),
                 message.getUsesShardCount());

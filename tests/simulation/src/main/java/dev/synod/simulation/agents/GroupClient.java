@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.PodStanding;
 import dev.synod.group.BlockEnd;
 import dev.synod.group.GroupClaim;
 import dev.synod.group.GroupLock;
@@ -61,7 +62,7 @@ final class GroupClient implements GroupOwner {
         this.session = session;
         this.settings = settings;
         this.claimant = new Claimant(session.session(), owner);
-        this.claim = new GroupClaim(session, this, settings, idOf(claimant));
+        this.claim = new GroupClaim(session, this, settings, pod.times, idOf(claimant));
     }
 
     /** The name of a lock in the state. */
@@ -198,7 +199,8 @@ final class GroupClient implements GroupOwner {
                 failed.accept(end.error());
             } else if (pod.isBlind) {
                 cancel[0].run();
-                failed.accept(NO_WATCH);
+                cancel[0] =
+                        session.schedule(pod.silentMillis * MILLISECOND_NANOS, () -> failed.accept(NO_WATCH));
             } else if (frame instanceof Frame.View shown) {
                 changed.accept(shown.view());
             }
@@ -215,8 +217,18 @@ final class GroupClient implements GroupOwner {
     }
 
     @Override
+    public PodStanding standing() {
+        return pod.standing;
+    }
+
+    @Override
+    public boolean isAsking() {
+        return isAsking && !pod.hangs;
+    }
+
+    @Override
     public boolean start(int shard, long token) {
-        if (!isAsking) {
+        if (!isAsking()) {
             return false;
         }
         isAsking = false;

@@ -15,14 +15,16 @@ import java.util.stream.Stream;
 
 /**
  * The episodes of {@link Theme#BALANCE}. Each begins with a group at rest, changes one thing, and says which
- * moves that may cause. The group must come to rest again within a time limit.
+ * moves that may cause. The group must come to rest again within a time limit. {@link FailureEpisodes} and
+ * {@link StandingEpisodes} have further ones.
  */
 final class GroupEpisodes {
     private static final String RETURNED_TOGETHER = "replicas return together after an outage";
     private static final int PODS_MAX = 5;
-    private static final long REST_MILLIS = 45_000;
+    /** Replicas remember for 30 s that another one has died. */
+    static final long REST_MILLIS = 75_000;
     /** The longest pause, the minute after which a failure is forgotten, and the moves that follow. */
-    private static final long RECOVERY_MILLIS = 180_000;
+    private static final long RECOVERY_MILLIS = 240_000;
     private static final long OVERDUE_MILLIS = 10_000;
 
     private enum Episode {
@@ -42,7 +44,18 @@ final class GroupEpisodes {
         POD_CANNOT_WATCH,
         RECORD_IS_DELETED,
         STATE_IS_FULL,
-        ALL_PODS_LEAVE;
+        ALL_PODS_LEAVE,
+        BLOCK_FAILS_ONCE,
+        ALL_BLOCKS_FAIL,
+        MOST_PODS_ARE_BROKEN,
+        SHARD_ENDS_PROCESSES,
+        TWO_NODES_FAIL,
+        CLIENT_HANGS,
+        POD_IS_COPIED,
+        NEW_POD_IS_NEVER_READY,
+        NO_POD_IS_READY,
+        POD_RESTARTS_BESIDE_OTHER_NUMBER,
+        PROBE_WAITS_FOR_WORK;
 
         String text() {
             return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -54,6 +67,8 @@ final class GroupEpisodes {
     private final MoveOracle moves;
     private final Pod administrator;
     private final StateFiller filler;
+    private final FailureEpisodes failures;
+    private final StandingEpisodes standings;
     private boolean isFilling;
     private int shardCount;
     private int maxShards;
@@ -65,6 +80,8 @@ final class GroupEpisodes {
         this.administrator = pods.newPod("administrator");
         // With 128 namespaces, the share of the group is too small for values, but large enough for locks.
         this.filler = new StateFiller(pods, promises, administrator, 128, 1);
+        this.failures = new FailureEpisodes(pods, group, this);
+        this.standings = new StandingEpisodes(pods, group, this);
     }
 
     /** The names under which the episodes are counted. */
@@ -126,6 +143,17 @@ final class GroupEpisodes {
                 group.staying().forEach(group::stop);
                 atRest(REST_MILLIS, this::found);
             }
+            case BLOCK_FAILS_ONCE -> failures.failOnce();
+            case ALL_BLOCKS_FAIL -> failures.failAll();
+            case MOST_PODS_ARE_BROKEN -> failures.breakAllBut(pod);
+            case SHARD_ENDS_PROCESSES -> failures.endProcesses();
+            case TWO_NODES_FAIL -> failures.failTwoNodes();
+            case CLIENT_HANGS -> failures.hangClient();
+            case POD_IS_COPIED -> standings.copy();
+            case NEW_POD_IS_NEVER_READY -> standings.addUnready();
+            case NO_POD_IS_READY -> standings.makeAllUnready(pod);
+            case POD_RESTARTS_BESIDE_OTHER_NUMBER -> standings.restartBesideOtherNumber(pod);
+            case PROBE_WAITS_FOR_WORK -> standings.rollOutWithProbe();
         }
     }
 
@@ -135,13 +163,21 @@ final class GroupEpisodes {
             case POD_JOINS -> size < PODS_MAX;
             case POD_LEAVES, POD_DIES -> size > 2;
             case BLOCK_IS_STUCK -> size < PODS_MAX && maxShards == 0 && shardCount > size;
+            case ALL_BLOCKS_FAIL, CLIENT_HANGS, NEW_POD_IS_NEVER_READY, PROBE_WAITS_FOR_WORK ->
+                    size < PODS_MAX && maxShards == 0 && shardCount > size;
+            case MOST_PODS_ARE_BROKEN, SHARD_ENDS_PROCESSES, TWO_NODES_FAIL, NO_POD_IS_READY ->
+                    maxShards == 0;
             default -> true;
         };
     }
 
     // ---- pods come and go ---------------------------------------------------------------------------------
 
-    private GroupPod start() {
+    int shardCount() {
+        return shardCount;
+    }
+
+    GroupPod start() {
         return group.start(shardCount, maxShards);
     }
 
@@ -215,12 +251,15 @@ final class GroupEpisodes {
     /** The shards that the plan gives to a pod that cannot see it go to others. */
     private void leaveBeside(GroupPod blind, GroupPod leaving) {
         blind.isBlind = true;
+        blind.silentMillis = pods.random().below(2) * 15_000L;
         group.stop(leaving);
         after(2 * OVERDUE_MILLIS, () -> {
-            moves.checkSingleMoves(OVERDUE_MILLIS + AT_ONCE_MILLIS);
+            require(moves.longestFreeMillis() <= OVERDUE_MILLIS + AT_ONCE_MILLIS, "group-late",
+                    "a shard had no owner for " + moves.longestFreeMillis() + " ms");
             require(maxShards != 0 || group.blocks().size() == shardCount, "group-late",
                     "only these run: " + group.blocks());
             blind.isBlind = false;
+            blind.silentMillis = 0;
             finish(() -> {});
         });
     }
@@ -293,14 +332,15 @@ final class GroupEpisodes {
                     "the broken " + broken + " has tried the shards " + tried);
             moves.checkUndisturbed(
                     block -> tried.contains(block.shard) || !group.staying().contains(block.pod()));
-            require(maxShards != 0 || broken.blocks().isEmpty() && group.blocks().size() == shardCount,
+            // It tries a single shard again from time to time.
+            require(maxShards != 0 || broken.blocks().size() <= 1 && group.blocks().size() >= shardCount - 1,
                     "group-broken", "beside the broken " + broken + ", these run: " + group.blocks());
             group.stop(broken);
             cure();
         });
     }
 
-    private void cure() {
+    void cure() {
         group.work = block -> {};
         after(1_000, () -> {
             moves.beginEpisode(List.of());
@@ -358,14 +398,14 @@ final class GroupEpisodes {
     // ---- steps --------------------------------------------------------------------------------------------
 
     /** Waits for the group to rest, runs the last checks of the episode, and begins the next one. */
-    private void finish(Runnable checks) {
+    void finish(Runnable checks) {
         atRest(REST_MILLIS, () -> {
             checks.run();
             next();
         });
     }
 
-    private void atRest(long limitMillis, Runnable then) {
+    void atRest(long limitMillis, Runnable then) {
         after(1_000, () -> {
             String unrest = group.unrest();
             if (unrest == null) {
@@ -378,7 +418,7 @@ final class GroupEpisodes {
     }
 
     /** The second phase ends the episode, because it brings faults of its own. */
-    private void after(long millis, Runnable step) {
+    void after(long millis, Runnable step) {
         pods.after(millis, () -> {
             if (!pods.outside().isHealed()) {
                 step.run();
@@ -386,7 +426,7 @@ final class GroupEpisodes {
         });
     }
 
-    private static void require(boolean holds, String rule, String otherwise) {
+    static void require(boolean holds, String rule, String otherwise) {
         if (!holds) {
             throw new Violation(rule, otherwise);
         }

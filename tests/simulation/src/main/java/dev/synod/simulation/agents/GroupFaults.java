@@ -2,6 +2,8 @@ package dev.synod.simulation.agents;
 
 import dev.synod.group.BlockEnd;
 import dev.synod.group.GroupOwner.Signal;
+import dev.synod.group.ReplicaTimes;
+import dev.synod.group.Timing;
 import dev.synod.state.Command;
 import dev.synod.state.Request;
 import java.util.Arrays;
@@ -24,7 +26,9 @@ final class GroupFaults {
         TWO_NUMBERS_RACE,
         BLOCK_ENDS,
         LOCK_IS_BROKEN,
-        RECORD_IS_DELETED;
+        RECORD_IS_DELETED,
+        STANDING_CHANGES,
+        CLIENT_HANGS;
 
         String text() {
             return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -62,6 +66,10 @@ final class GroupFaults {
     }
 
     void begin() {
+        if (pods.random().chance(0.3)) {
+            group.times = new ReplicaTimes(pods.random().below(15) * 1_000_000_000L, Timing.STUCK_NANOS,
+                    pods.random().below(10));
+        }
         group.work = block -> {
             if (hasFailures && (block.shard == 0 || pods.random().chance(0.1))) {
                 block.endAfter(pods.random().below(2_000), anyEnd());
@@ -141,6 +149,12 @@ final class GroupFaults {
                 }
             }
             case RECORD_IS_DELETED -> group.deleteAnyRecord(administrator);
+            case STANDING_CHANGES ->
+                    pod.standing.observe(pods.random().chance(0.2), pods.random().chance(0.5));
+            case CLIENT_HANGS -> {
+                pod.hang(true);
+                pods.after(pods.random().below(15_000), () -> pod.hang(false));
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.claim.Standing;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>No two blocks of a shard, and no blocks of different numbers, rely on their grants at the same time.
  *   The tokens of a shard grow. A replica with a broken lock is excluded: nobody waits for it.
- *   <li>No replica runs more blocks than its limit.
+ *   <li>No replica runs more blocks than its limit, and none starts in a copy of a pod.
  *   <li>No replica releases a lock while its block runs, even if that ignores its signal.
  *   <li>A replica that has left has no record and no lock, although its session continues.
  * </ol>
@@ -82,6 +83,9 @@ final class GroupOracle {
                     && !hadBrokenLock(other)) {
                 throw new Violation("group-number", block + " starts beside " + other);
             }
+        }
+        if (block.pod().standing.current() == Standing.COPY) {
+            throw new Violation("group-copy", block + " starts in a copy");
         }
         blocks.add(block);
         Block newest = newestByLock.get(block.lock());

@@ -1,7 +1,10 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.claim.PodStanding;
 import dev.synod.group.GroupSettings;
+import dev.synod.group.ReplicaTimes;
+import dev.synod.group.Timing;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -15,6 +18,7 @@ final class GroupPod implements SessionOwner {
     static final String RETURNS = "replica joins with previous shards";
 
     private static final long POLL_NANOS = 100_000_000;
+    private static final long PING_NANOS = 1_000_000_000;
 
     private final Pods pods;
     private final GroupPods group;
@@ -31,21 +35,35 @@ final class GroupPod implements SessionOwner {
     /** When its last guarantee ends, or when it began to open the session. */
     private long reliedMillis;
     private boolean isLeaving;
+    final PodStanding standing;
+    final ReplicaTimes times;
+    /** Whether its client starts no further block. */
+    boolean hangs;
     /** Whether its watches fail. */
     boolean isBlind;
+    /** How long such a watch is silent before it fails. */
+    long silentMillis;
     /** Whether its records get an error at once, and still arrive later, as through a paused member. */
     boolean writesLate;
     /** How long its next request for the lock of its number is under way. Its watches fail from then on. */
     long countDelayMillis;
 
-    GroupPod(Pods pods, GroupPods group, PromiseOracle promises, String name, int shardCount, int maxShards) {
+    GroupPod(Pods pods, GroupPods group, PromiseOracle promises, String name, int shardCount, int maxShards,
+            ReplicaTimes times) {
         this.pods = pods;
         this.group = group;
         this.promises = promises;
         this.name = name;
         this.shardCount = shardCount;
         this.maxShards = maxShards;
+        this.times = times;
+        this.standing = new PodStanding(() -> pods.outside().facts().nowNanos());
+        standing.probe().add(nanos -> current == null ? "it has no replica" : current.claim().problem(nanos));
         this.session = open();
+    }
+
+    String name() {
+        return name;
     }
 
     int shardCount() {
@@ -84,6 +102,19 @@ final class GroupPod implements SessionOwner {
         sessionEnded();
     }
 
+    /** Asks the readiness probe for work, and returns whether it passes. */
+    boolean probe() {
+        return standing.probe().ask(Timing.PROOF_NANOS).isEmpty();
+    }
+
+    /** Its client stops or continues to start blocks. */
+    void hang(boolean isHanging) {
+        hangs = isHanging;
+        if (current != null) {
+            current.after(0, current.claim()::asked);
+        }
+    }
+
     // ---- the session --------------------------------------------------------------------------------------
 
     private Application open() {
@@ -91,7 +122,15 @@ final class GroupPod implements SessionOwner {
         pods.applications().add(opened);
         reliedMillis = pods.nowMillis();
         opened.pod().after(POLL_NANOS, this::checkGuarantee);
+        opened.pod().after(PING_NANOS, this::ping);
         return opened;
+    }
+
+    private void ping() {
+        session.pod().after(PING_NANOS, this::ping);
+        if (current != null) {
+            current.claim().pinged();
+        }
     }
 
     private void checkGuarantee() {

@@ -5,7 +5,9 @@ import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
 import dev.synod.group.GroupReader;
 import dev.synod.group.Replica;
+import dev.synod.group.ReplicaDetails;
 import dev.synod.group.ReplicaState;
+import dev.synod.group.ReplicaTimes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * come to rest, and leave nothing behind when all pods have left it.
  */
 final class GroupPods {
-    /** Replicas remember failures for minutes. */
-    static final long FINISH_NANOS = 300_000_000_000L;
+    /** Replicas remember failures and deaths for minutes. */
+    static final long FINISH_NANOS = 480_000_000_000L;
     static final BlockEnd RETURNED = new BlockEnd.Returned();
     static final BlockEnd FAILED = new BlockEnd.Failed("a test");
 
@@ -37,6 +39,8 @@ final class GroupPods {
     private int lastNumber;
     private boolean hasRested;
     private @Nullable String unfinished = "the group was not checked yet";
+    /** The times of the pods that start next. */
+    ReplicaTimes times = ReplicaTimes.DEFAULT;
     /** Plans the end of a block that has started. */
     Consumer<Block> work = block -> {};
     /** Plans the end of a block that was signalled. */
@@ -70,10 +74,16 @@ final class GroupPods {
         return staying.stream().flatMap(pod -> pod.blocks().stream()).toList();
     }
 
+    /** The greatest number of locks of shards that one replica holds, also while their work pauses. */
+    int largestShare() {
+        return GroupReader.read(promises.state(), GroupClient.GROUP).replicas().stream()
+                .mapToInt(replica -> replica.held().cardinality()).max().orElse(0);
+    }
+
     GroupPod start(int shardCount, int maxShards) {
         // The name decides ties in the plan, and a new pod can have any name.
         String name = "pod-" + (char) ('a' + pods.random().below(26)) + ++lastNumber;
-        var pod = new GroupPod(pods, this, promises, name, shardCount, maxShards);
+        var pod = new GroupPod(pods, this, promises, name, shardCount, maxShards, times);
         note(pod + " starts with " + shardCount + " shards, at most " + maxShards);
         staying.add(pod);
         return pod;
@@ -157,10 +167,17 @@ final class GroupPods {
             return "the pods " + staying + " are shown as " + shown;
         }
         for (Replica replica : shown) {
+            ReplicaDetails details = replica.record().details();
+            if (details == null) {
+                return "a replica has no record: " + replica;
+            }
             // A failure is remembered for as long as nobody has the capacity to try its shard again.
             boolean forgets = blocks().stream().anyMatch(block -> block.shardCount() == replica.shardCount()
                     && replica.record().failed().get(block.shard));
-            if (replica.state() != ReplicaState.SETTLED || forgets
+            boolean remembers = !details.suspects().isEmpty() || !details.lent().isEmpty()
+                    || !details.absent().isEmpty() || details.followed().votes() > moves
+                            .votesFor(details.followed().shardCount());
+            if (replica.state() != ReplicaState.SETTLED || forgets || remembers
                     || !replica.record().stuck().isEmpty() || !replica.awaited().isEmpty()) {
                 return "a replica is shown as " + replica;
             }
@@ -200,7 +217,13 @@ final class GroupPods {
         if (!pods.outside().isHealed()) {
             return;
         }
-        staying.forEach(pod -> pod.isBlind = false);
+        for (GroupPod pod : staying) {
+            pod.isBlind = false;
+            pod.standing.observe(false, true);
+            if (pod.hangs) {
+                pod.hang(false);
+            }
+        }
         unfinished = hasRested ? oracle.remains() : unrest();
         if (!hasRested && unfinished == null) {
             hasRested = true;

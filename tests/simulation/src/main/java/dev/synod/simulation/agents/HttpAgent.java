@@ -1,5 +1,6 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.claim.PodStanding;
 import dev.synod.job.HttpJob;
 import dev.synod.job.HttpRunner;
 import dev.synod.job.JobRecord;
@@ -27,6 +28,11 @@ final class HttpAgent implements RunnerHost, SessionOwner {
     private final AgentProcess process;
     private final HttpRunner runner;
     private @Nullable HttpStream stream;
+    final PodStanding standing;
+    /** Is called before each request. */
+    Runnable beforeRun = () -> {};
+    /** Its warnings about runs that it has refused or lost. */
+    int warnings;
     Stage stage = Stage.SERVING;
     Role role = Role.STANDBY;
     boolean isReady = true;
@@ -37,6 +43,7 @@ final class HttpAgent implements RunnerHost, SessionOwner {
         this.promises = promises;
         this.oracle = oracle;
         this.pod = pods.newPod("agent");
+        this.standing = new PodStanding(pod::nowNanos);
         this.process = new AgentProcess(pods, pod, List.of(Addresses.ALL));
         this.runner = new HttpRunner(job, this);
         this.stream = open();
@@ -167,6 +174,7 @@ final class HttpAgent implements RunnerHost, SessionOwner {
     @Override
     public Runnable send(Consumer<Report> answered) {
         Run run = stream().start();
+        beforeRun.run();
         pods.outside().note(run.token(), () -> pod + "  starts " + run);
         promises.job().starts(stream(), run);
         promises.job().interrupted(run); // the subject agents checks the number of attempts
@@ -187,6 +195,7 @@ final class HttpAgent implements RunnerHost, SessionOwner {
 
     @Override
     public void warn(String message) {
+        warnings++;
         pods.outside().note(0, () -> pod + "  " + message);
     }
 

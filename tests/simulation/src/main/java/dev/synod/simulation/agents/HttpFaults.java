@@ -1,11 +1,13 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.claim.Standing;
 import dev.synod.job.Control;
 import dev.synod.job.HttpJob;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobRecord;
 import dev.synod.job.RunnerHost;
 import dev.synod.job.RunnerHost.Role;
+import dev.synod.simulation.check.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,7 +34,10 @@ final class HttpFaults {
         LEADER_IS_NOT_READY,
         STOP_IS_FORCED,
         STATE_IS_FULL,
-        ALL_PODS_ARE_REMOVED;
+        ALL_PODS_ARE_REMOVED,
+        POD_IS_COPIED,
+        NEW_POD_IS_NEVER_READY,
+        NO_POD_IS_READY;
 
         String text() {
             return "job: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -174,7 +179,48 @@ final class HttpFaults {
                 endAfter(30_000 + millis, () -> isFilling = false);
             }
             case ALL_PODS_ARE_REMOVED -> removeAll();
+            case POD_IS_COPIED -> addPod(true);
+            case NEW_POD_IS_NEVER_READY -> addPod(false);
+            case NO_POD_IS_READY -> makeAllUnready();
         }
+    }
+
+    /** A copy gets no run. A pod that is not ready gets only one on trial while a ready one waits. */
+    private void addPod(boolean isCopy) {
+        var added = new HttpAgent(pods, job, promises, oracle);
+        added.standing.observe(isCopy, isCopy);
+        added.role = Role.LEADER;
+        long trialMillis = pods.nowMillis() + 60_000;
+        int[] trials = {1};
+        added.beforeRun = () -> {
+            boolean isTrial = pods.nowMillis() >= trialMillis && trials[0]-- > 0;
+            boolean overtakes = !isTrial && !pods.outside().isHealed() && agents.stream()
+                    .anyMatch(agent -> agent.standing.current() == Standing.READY
+                            && agent.stream().isWaiting());
+            if (isCopy || overtakes) {
+                throw new Violation("job-standing", added + " starts a run as " + added.standing.current());
+            }
+        };
+        endAfter(isCopy ? 30_000 : 75_000, added::kill);
+    }
+
+    private int warnings() {
+        return agents.stream().mapToInt(agent -> agent.warnings).sum();
+    }
+
+    /** Runs continue. The pods stay unready for a while, so that the next faults meet them like that. */
+    private void makeAllUnready() {
+        agents.forEach(agent -> agent.standing.observe(false, false));
+        pods.after(100_000, () -> agents.forEach(agent -> agent.standing.observe(false, true)));
+        long mark = oracle.record().mark();
+        boolean wereIdle = agents.stream().noneMatch(HttpAgent::hasRequest);
+        int warnings = warnings();
+        endAfter(45_000, () -> {
+            if (wereIdle && warnings() == warnings && !pods.outside().isHealed()
+                    && agents.stream().noneMatch(HttpAgent::hasRequest) && oracle.record().mark() == mark) {
+                throw new Violation("job-standing", "no pod is ready, and no run starts: " + oracle.record());
+            }
+        });
     }
 
     private void handOver() {

@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.Standing;
 import dev.synod.job.HttpRunner;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobSettings;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** A model of the stream {@code Hold} between an {@link HttpRunner} and its {@link JobClaim}s. */
 final class HttpStream extends JobClient {
     private static final long PATIENCE_NANOS = 5_000_000_000L;
+    private static final long NOTICE_NANOS = 1_400_000_000L;
 
     private final HttpAgent agent;
     private final HttpRunner runner;
@@ -22,6 +24,7 @@ final class HttpStream extends JobClient {
     private boolean isWanted;
     private boolean isWorking;
     private long guaranteedAtNanos;
+    private long heldNanos;
 
     HttpStream(Pods pods, Application application, HttpAgent agent, HttpRunner runner, JobSettings settings) {
         super(pods, application);
@@ -37,6 +40,11 @@ final class HttpStream extends JobClient {
 
     boolean hasAgent() {
         return agent.process().host().isAlive();
+    }
+
+    /** Whether it has been waiting for a run for so long that it would have noticed one. */
+    boolean isWaiting() {
+        return claim != null && run == null && application.nowNanos() - heldNanos > NOTICE_NANOS;
     }
 
     /** Begins the work of the last grant. */
@@ -66,6 +74,8 @@ final class HttpStream extends JobClient {
         isWanted = claim != null || !isGuaranteed();
         if (!isWanted) {
             holds++;
+            run = null;
+            heldNanos = application.nowNanos();
             claim = new JobClaim(application, this, settings, application.pod().toString(), Claim.UNLIMITED);
             claim.begin();
         }
@@ -116,7 +126,13 @@ final class HttpStream extends JobClient {
     }
 
     @Override
+    public Standing standing() {
+        return agent.standing.forSingleWork(JobOracle.NAME);
+    }
+
+    @Override
     public void started(Run granted) {
+        agent.standing.started(JobOracle.NAME);
         run = granted;
         agent.soon(() -> runner.granted(granted.token()));
     }

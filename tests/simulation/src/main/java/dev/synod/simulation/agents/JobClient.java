@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.Standing;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
@@ -106,6 +107,11 @@ abstract class JobClient implements JobOwner {
 
     long trueMillis() {
         return EPOCH_MILLIS + pods.outside().facts().nowNanos() / 1_000_000;
+    }
+
+    @Override
+    public Standing standing() {
+        return Standing.READY;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.claim.Standing;
 import dev.synod.group.BlockEnd;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.simulation.check.Violation;
@@ -18,11 +19,12 @@ import java.util.function.Predicate;
  * episode asks for, these always apply:
  *
  * <ol>
- *   <li>A block is signalled for the balance only if a replica that has been in the group for 10 s waits.
- *   <li>A block is signalled for another number only if more pods ask for that one.
+ *   <li>A block is signalled for the balance only if a replica waits that has been in the group for 10 s, or
+ *   is on trial.
+ *   <li>A block is signalled for another number only if more ready pods ask for that one.
  *   <li>In the first 3 s of a group, replicas start only their previous shards.
- *   <li>Work that has ended by itself pauses for a second, and twice as long after each further end at the
- *   same pod. After a failure, the pause does not shrink, and a pod at which it has not failed is next.
+ *   <li>Work that has ended by itself pauses for a second, and twice as long after each further end in a row
+ *   at the same pod.
  * </ol>
  */
 final class MoveOracle {
@@ -32,7 +34,6 @@ final class MoveOracle {
     private static final long START_MILLIS = 3_000;
     private static final long SETTLE_MILLIS = 10_000;
     private static final long PAUSE_MILLIS = 1_000;
-    private static final long PAUSE_MILLIS_MAX = 60_000;
 
     /** A block has started this long after its lock was last given up. */
     private record Start(Block block, long freeMillis) {}
@@ -53,7 +54,6 @@ final class MoveOracle {
     private final List<Start> starts = new ArrayList<>();
     private final List<End> ends = new ArrayList<>();
     private final List<Block> signalledWithoutSuccessor = new ArrayList<>();
-    private final TreeMap<String, Long> pauseMillisByLock = new TreeMap<>();
 
     MoveOracle(Pods pods, PromiseOracle promises, List<GroupPod> staying) {
         this.pods = pods;
@@ -65,15 +65,16 @@ final class MoveOracle {
         return pods.theme() == Theme.BALANCE && !pods.outside().isHealed();
     }
 
-    /** Whether no other number of shards has more pods. Those without shards have no vote. */
+    /** Whether no other number of shards has more ready pods. Those without shards have no vote. */
     boolean isMostWanted(int shardCount) {
         return staying.stream().allMatch(pod -> votesFor(pod.shardCount()) <= votesFor(shardCount));
     }
 
-    private int votesFor(int shardCount) {
+    int votesFor(int shardCount) {
         return shardCount == 0
                 ? 0
-                : (int) staying.stream().filter(pod -> pod.shardCount() == shardCount).count();
+                : (int) staying.stream().filter(pod -> pod.shardCount() == shardCount
+                        && pod.standing.current() == Standing.READY).count();
     }
 
     /** When the log got the record of a replica that is in the group. */
@@ -88,7 +89,6 @@ final class MoveOracle {
         starts.clear();
         ends.clear();
         signalledWithoutSuccessor.clear();
-        pauseMillisByLock.clear();
         freedMillisByLock.clear();
     }
 
@@ -122,21 +122,19 @@ final class MoveOracle {
 
     private void checkRestart(Block block, List<End> earlier) {
         End last = earlier.getLast();
+        if (block.pod() != last.block.pod()
+                || starts.stream().anyMatch(start -> start.block.shard == block.shard
+                        && start.block.pod() != block.pod())) {
+            return; // a move ends a pause
+        }
         long pauseMillis = pods.nowMillis() - last.atMillis;
-        long endsThere = earlier.stream().filter(end -> end.block.pod() == last.block.pod()).count();
-        long leastMillis = Math.min(PAUSE_MILLIS << Math.min(endsThere - 1, 10), PAUSE_MILLIS_MAX);
-        // Ends in an earlier episode can make a pause longer than those of this one explain.
-        long explainedMillis = Math.min(pauseMillis, PAUSE_MILLIS << Math.min(earlier.size() - 1, 10));
-        Long previousMillis = pauseMillisByLock.put(block.lock(), explainedMillis);
-        boolean hasShrunk = previousMillis != null && pauseMillis < previousMillis - AT_ONCE_MILLIS;
-        if (pauseMillis < leastMillis || last.hasFailed && hasShrunk) {
+        long endsThere = earlier.stream().filter(end -> end.block.pod() == block.pod()).count();
+        // A pod that tries to lend a shard after the third end makes one short pause.
+        long leastMillis =
+                PAUSE_MILLIS << (last.hasFailed && endsThere >= 3 ? 0 : Math.min(endsThere - 1, 5));
+        if (pauseMillis < leastMillis) {
             throw new Violation("group-pause",
                     block + " starts " + pauseMillis + " ms after the last of these ends: " + earlier);
-        }
-        Predicate<GroupPod> hasFailed = pod -> earlier.stream().anyMatch(end -> end.block.pod() == pod);
-        if (last.hasFailed && hasFailed.test(block.pod()) && staying.stream()
-                .anyMatch(pod -> !hasFailed.test(pod) && pod.capacity() == pod.shardCount())) {
-            throw new Violation("group-elsewhere", block + " has failed there, and not at all other pods");
         }
     }
 
@@ -151,7 +149,9 @@ final class MoveOracle {
         if (signal == Signal.BALANCE && queue.isEmpty()) {
             throw new Violation("group-gap", block + " is signalled for the balance, but nobody waits");
         }
-        if (signal == Signal.BALANCE
+        boolean isAnyOnTrial =
+                staying.stream().anyMatch(pod -> pod.standing.forLastingWork() == Standing.ON_TRIAL);
+        if (signal == Signal.BALANCE && !isAnyOnTrial
                 && pods.nowMillis() - joinedMillis(queue.getFirst().claimant()) < SETTLE_MILLIS) {
             throw new Violation("group-settle", block + " is signalled for the new " + queue.getFirst());
         }
@@ -171,6 +171,11 @@ final class MoveOracle {
     /** The blocks that have started in this episode. */
     List<Block> started() {
         return starts.stream().map(Start::block).toList();
+    }
+
+    /** The longest time from the release of a lock to the start of its next block. */
+    long longestFreeMillis() {
+        return starts.stream().mapToLong(Start::freeMillis).max().orElse(0);
     }
 
     /** Whether each of these pods ran a block at the beginning. */

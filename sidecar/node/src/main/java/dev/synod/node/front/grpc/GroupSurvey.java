@@ -21,6 +21,8 @@ final class GroupSurvey implements Survey.Pass {
     private static final Gauge COUNT = new Gauge("synod_groups", "groups with replicas; only at the leader");
     private static final Gauge REPLICAS = new Gauge("synod_group_replicas", "replicas of a group");
     private static final Gauge SHARDS = new Gauge("synod_group_shards", "shards of a group, by state");
+    private static final Gauge CRASHING =
+            new Gauge("synod_group_crashing_shard", "the lowest shard of a group whose owners keep dying");
 
     private static final int SLICE_GROUPS = 16;
     /** A slice ends when it has read this many replicas and shards. */
@@ -83,6 +85,9 @@ final class GroupSurvey implements Survey.Pass {
         int running = group.getShards();
         for (ShardSet set : group.getExceptionsList()) {
             samples.add(shards(labels, set.getState(), set.getShardsCount()));
+            if (set.getState() == ShardState.SHARD_STATE_CRASHING) {
+                samples.add(new Sample(CRASHING, labels, set.getShards(0)));
+            }
             running -= set.getShardsCount();
         }
         if (group.getShards() > 0) {

@@ -1,0 +1,47 @@
+package dev.synod.claim;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A readiness probe that passes when the work of a pod has succeeded, so that a broken version stops its
+ * rollout. It never fails after that, because an outage would make all pods unready. Not thread-safe.
+ */
+public final class WorkProbe {
+    /** Work that the probe waits for. */
+    public interface Work {
+        /** Why the work has not succeeded for this time yet; empty if it has, or if there is none to do. */
+        String problem(long nanos);
+    }
+
+    private final List<Work> all = new ArrayList<>();
+    private boolean wasAsked;
+    private boolean hasPassed;
+
+    WorkProbe() {}
+
+    /** Lets the probe wait for this work, and returns an action that ends this. */
+    public Runnable add(Work work) {
+        all.add(work);
+        return () -> all.remove(work);
+    }
+
+    /** Returns why the probe fails, if it asks for success during this time; empty if it passes. */
+    public String ask(long nanos) {
+        wasAsked = true;
+        if (hasPassed) {
+            return "";
+        }
+        String problem = all.isEmpty()
+                ? "the application has not joined a group yet"
+                : all.stream().map(work -> work.problem(nanos)).filter(text -> !text.isEmpty()).findFirst()
+                        .orElse("");
+        hasPassed = problem.isEmpty();
+        return problem;
+    }
+
+    /** Whether the readiness of the pod waits for this probe. */
+    boolean isWaiting() {
+        return wasAsked && !hasPassed;
+    }
+}

@@ -1,0 +1,142 @@
+package dev.synod.group;
+
+import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.Bytes;
+import dev.synod.bytes.MalformedException;
+import dev.synod.claim.Standing;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link ReplicaRecord} that release 0.8.0 neither writes nor passes on.
+ *
+ * @param seesDetails false while its member hides the details, so that it plans without them
+ * @param limit the number of shards that it can hold while it has an obstacle
+ * @param lent the shards that count as its own while others run them. It wants those back that are not among
+ *     its failed ones
+ * @param suspects its shards whose earlier owners have died most often
+ * @param crashes how many owners of those shards have died in a row
+ * @param returnSeconds how long its shards wait for its identity when it has gone
+ * @param absent the hash codes of the identities for which it waits
+ */
+public record ReplicaDetails(boolean seesDetails, Standing standing, Health health, Obstacle obstacle,
+        int limit, BitSet lent, BitSet suspects, int crashes, Followed followed, int returnSeconds,
+        List<Integer> absent) {
+    static final int ABSENT_MAX = 8;
+
+    /** Whether its work succeeds, best first. Records store the position of a constant. */
+    public enum Health {
+        /** A shard works here that has failed at another replica. It takes any number of those. */
+        PROVEN,
+        /** It takes one shard that fails at another replica. */
+        WORKING,
+        /** At least half of its work fails. */
+        FAILING
+    }
+
+    /** Why it cannot start further blocks. Records store the position of a constant. */
+    public enum Obstacle {
+        NONE(""),
+        NOT_ASKING("its client starts no further work, for example because its event loop is blocked"),
+        NO_MEMORY("its sidecar has no memory for more shards; use more replicas or fewer shards"),
+        NO_WATCH("its sidecar cannot watch the group, for example because it has too many watches");
+
+        private final String text;
+
+        Obstacle(String text) {
+            this.text = text;
+        }
+
+        /** The obstacle, for people. */
+        public String text() {
+            return text;
+        }
+    }
+
+    /**
+     * The number of shards that is in force instead of its own.
+     *
+     * @param votes the ready replicas that have asked for that number until recently
+     */
+    public record Followed(int shardCount, int votes) {
+        static final Followed NONE = new Followed(0, 0);
+    }
+
+    /** What release 0.8.0 assumes: a shard that has failed goes to any replica without failures. */
+    static ReplicaDetails assumed(BitSet failed) {
+        return new ReplicaDetails(false, Standing.READY, failed.isEmpty() ? Health.PROVEN : Health.FAILING,
+                Obstacle.NONE, 0, failed, new BitSet(), 0, Followed.NONE, 0, List.of());
+    }
+
+    /** Why the replica takes fewer shards than others, for people; empty if it takes its share. */
+    public String hindrance() {
+        if (obstacle != Obstacle.NONE) {
+            return obstacle.text();
+        }
+        return switch (standing) {
+            case READY -> "";
+            case NOT_READY -> "its pod is not ready, so it takes only the shards that no ready pod can take";
+            case ON_TRIAL -> "its pod is not ready, so it gets one shard on trial";
+            case COPY -> "its pod is a copy, as from kubectl debug, and gets no shards";
+        };
+    }
+
+    /** Later releases may append fields. */
+    public Bytes encode() {
+        var out = new ByteWriter(32);
+        out.writeBoolean(seesDetails);
+        out.writeByte(standing.ordinal());
+        out.writeByte(health.ordinal());
+        out.writeByte(obstacle.ordinal());
+        out.writeNaturalInt(limit);
+        ReplicaRecord.writeShards(out, lent);
+        ReplicaRecord.writeShards(out, suspects);
+        out.writeNaturalInt(crashes);
+        out.writeNaturalInt(followed.shardCount());
+        out.writeNaturalInt(followed.votes());
+        out.writeNaturalInt(returnSeconds);
+        out.writeByte(absent.size());
+        absent.forEach(out::writeInt);
+        return Bytes.of(out.toArray());
+    }
+
+    /** Reads the details of a replica with this number of shards; null if there are none that it knows. */
+    public static @Nullable ReplicaDetails decode(Bytes value, int count) {
+        if (value.length() == 0) {
+            return null;
+        }
+        try {
+            var in = new ByteReader(value.array());
+            return new ReplicaDetails(in.readBoolean(), constant(in, Standing.values()),
+                    constant(in, Health.values()), constant(in, Obstacle.values()), in.readNaturalInt(),
+                    ReplicaRecord.readShards(in, count), ReplicaRecord.readShards(in, count),
+                    in.readNaturalInt(),
+                    new Followed(atMost(in.readNaturalInt(), GroupSettings.SHARDS_MAX), in.readNaturalInt()),
+                    in.readNaturalInt(), readAbsent(in));
+        } catch (MalformedException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static List<Integer> readAbsent(ByteReader in) {
+        List<Integer> absent = new ArrayList<>();
+        for (int left = atMost(in.readByte(), ABSENT_MAX); left > 0; left--) {
+            absent.add(in.readInt());
+        }
+        return List.copyOf(absent);
+    }
+
+    private static <T> T constant(ByteReader in, T[] all) {
+        return all[atMost(in.readByte(), all.length - 1)];
+    }
+
+    private static int atMost(int number, int limit) {
+        if (number < 0 || number > limit) {
+            throw new IllegalArgumentException("the details of a replica exceed a limit");
+        }
+        return number;
+    }
+}

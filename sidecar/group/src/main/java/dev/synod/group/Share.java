@@ -1,0 +1,113 @@
+package dev.synod.group;
+
+import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Health;
+import dev.synod.group.ReplicaDetails.Obstacle;
+import java.util.BitSet;
+
+/** A replica that takes shards, and what a {@link Plan} has given to it so far. */
+final class Share {
+    final Replica replica;
+    final ReplicaDetails details;
+    /** Its standing; READY if no replica is ready. */
+    final Standing standing;
+    private final int capacity;
+
+    /** The shards that count as its own. */
+    int count;
+    /** Those of them that are lent. */
+    int lent;
+    /** The shards of others that it runs. */
+    int guests;
+    /** The shards that it must be able to hold. */
+    int planned;
+    /** The number of shards that should count as its own. */
+    int quota;
+    /** The number of shards that it still gets in the current step. */
+    int due;
+
+    /** @param isAnyReady if no replica is, all count as ready */
+    Share(Replica replica, boolean isAnyReady) {
+        this.replica = replica;
+        this.details = replica.details();
+        this.standing = isAnyReady ? details.standing() : Standing.READY;
+        int own = replica.record().settings().capacity();
+        this.capacity = details.obstacle() == Obstacle.NONE
+                ? own
+                : Math.min(own, Math.max(details.limit(), replica.held().cardinality()));
+    }
+
+    /** Stands for a replica that is expected back. It gets its share, and takes none of it. */
+    static Share ofAbsent(int shardCount) {
+        return new Share(new Replica("", "", 0, ReplicaRecord.ofStranger(shardCount), new BitSet(),
+                new BitSet(), false), false);
+    }
+
+    boolean isAbsent() {
+        return !replica.hasRecord();
+    }
+
+    boolean hasFailed(int shard) {
+        return replica.record().failed().get(shard);
+    }
+
+    /** Whether it gets its whole share. A replica that has lent shards and still fails gets no more. */
+    boolean isPreferred() {
+        return standing == Standing.READY && (details.health() != Health.FAILING || details.lent().isEmpty());
+    }
+
+    /** Whether it starts a shard again that has failed there, instead of leaving it to others. */
+    boolean mayRestart() {
+        return standing == Standing.READY || count < wanted();
+    }
+
+    boolean takesFromOthers() {
+        return replica.state() == ReplicaState.SETTLED
+                || standing == Standing.ON_TRIAL && replica.state() == ReplicaState.NEW;
+    }
+
+    /** The shards that it does not give away. */
+    int least() {
+        return standing == Standing.READY ? lent : count;
+    }
+
+    /** The greatest quota while other replicas can take the rest. */
+    int wanted() {
+        return isPreferred()
+                ? possible()
+                : Math.min(possible(), Math.max(count, standing == Standing.ON_TRIAL ? 1 : 0));
+    }
+
+    /** The greatest quota that it can hold. */
+    int possible() {
+        return count + room();
+    }
+
+    int room() {
+        return Math.max(0, capacity - planned);
+    }
+
+    /** The number of further shards that it takes because they fail at other replicas. */
+    int roomForGuests() {
+        if (isAbsent() || standing != Standing.READY || !details.lent().isEmpty()
+                || replica.state() == ReplicaState.STARTING) {
+            return 0;
+        }
+        return switch (details.health()) {
+            case PROVEN -> room();
+            case WORKING -> guests == 0 ? Math.min(1, room()) : 0;
+            case FAILING -> 0;
+        };
+    }
+
+    /** Counts more or fewer shards of its own. */
+    void add(int shards) {
+        count += shards;
+        planned += shards;
+    }
+
+    void addGuest() {
+        guests++;
+        planned++;
+    }
+}

@@ -1,0 +1,238 @@
+package dev.synod.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.group.Fleet.Pod;
+import dev.synod.group.Fleet.Start;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A failure costs only the work that has failed. */
+final class FailuresTest {
+    private final Fleet fleet = new Fleet();
+
+    private List<Integer> startedShards() {
+        return fleet.starts.stream().map(Start::shard).toList();
+    }
+
+    @Test
+    void afterOneErrorTheShardStartsAgainInPlaceAndNothingMoves() {
+        Pod pod = fleet.settled(3, 10).getFirst();
+
+        pod.end(0, new BlockEnd.Failed("no connection"));
+        fleet.pass(0.5);
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.FAILING);
+        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().record().error())
+                .isEqualTo("shard 0: no connection");
+        fleet.pass(3_600);
+
+        assertThat(fleet.starts).singleElement().matches(start -> start.pod().equals("old-0"));
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RUNNING);
+    }
+
+    @Test
+    void anOutageThatAllShareMovesNothing() {
+        List<Pod> pods = fleet.settled(3, 16);
+        List<List<Integer>> had = pods.stream().map(pod -> List.copyOf(pod.blocks.keySet())).toList();
+
+        fleet.failing.set(0, 16);
+        pods.forEach(Pod::failAll);
+        fleet.pass(60);
+        fleet.failing.clear();
+        fleet.pass(200);
+
+        assertThat(fleet.running()).isEqualTo(16);
+        assertThat(fleet.starts).allMatch(
+                start -> had.get(Integer.parseInt(start.pod().substring(4))).contains(start.shard()));
+    }
+
+    static Stream<Arguments> outages() {
+        return Stream.of(3, 10, 60).flatMap(seconds -> IntStream
+                .of(-5, 0, seconds / 2, seconds - 1, seconds, seconds + 3).boxed()
+                .flatMap(joins -> Stream.of(0, 2).map(delay -> Arguments.of(seconds, joins, delay))));
+    }
+
+    /** @param delay how many seconds later each further replica notices the outage */
+    @ParameterizedTest
+    @MethodSource("outages")
+    void aReplicaThatJoinsAroundAnOutageGetsOnlyItsShare(int seconds, int joins, int delay) {
+        List<Pod> pods = fleet.settled(3, 48);
+        Pod added = null;
+        int most = 0;
+        for (int tenth = -50; tenth < 10 * seconds + 40 || fleet.running() < 48; tenth++) {
+            fleet.failing.set(0, 48, tenth >= 0 && tenth < 10 * seconds);
+            for (int i = 0; i < 3; i++) {
+                if (tenth == 10 * i * delay && tenth < 10 * seconds) {
+                    pods.get(i).failAll();
+                }
+            }
+            added = tenth == 10 * joins ? fleet.join("new", 48) : added;
+            fleet.pass(0.1);
+            most = Math.max(most, fleet.shares().stream().mapToInt(share -> share).max().orElseThrow());
+        }
+        fleet.awaitRunning(48);
+        fleet.pass(29);
+
+        assertThat(most).isLessThanOrEqualTo(24);
+        assertThat(fleet.shares()).containsExactly(12, 12, 12, 12);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3", "24", "256"})
+    void theOnlyHealthyReplicaRunsAllShardsWithinTwoMinutes(int shardCount) {
+        List<Pod> pods = fleet.settled(3, shardCount);
+        for (Pod broken : pods.subList(0, 2)) {
+            broken.failing.set(0, shardCount);
+            broken.failAll();
+        }
+
+        fleet.pass(120);
+        assertThat(fleet.shares()).containsExactly(0, 0, shardCount);
+
+        pods.forEach(pod -> pod.failing.clear());
+        fleet.pass(180);
+        assertThat(fleet.shares()).allMatch(share -> Math.abs(3 * share - shardCount) < 3);
+    }
+
+    @Test
+    void aHealthyReplicaThatJoinsLateRunsAllShardsWithinTwoMinutes() {
+        for (Pod broken : fleet.settled(2, 24)) {
+            broken.failing.set(0, 24);
+            broken.failAll();
+        }
+        fleet.pass(600);
+
+        Pod healthy = fleet.join("healthy", 24);
+        for (int second = 0; second < 120 && healthy.blocks.size() < 24; second++) {
+            fleet.pass(1);
+        }
+
+        assertThat(healthy.blocks).hasSize(24);
+    }
+
+    @Test
+    void aShardThatFailsEverywhereMovesNoOtherShard() {
+        List<Pod> pods = fleet.settled(5, 64);
+        fleet.failing.set(0);
+
+        pods.getFirst().end(0, new BlockEnd.Failed("poison"));
+        fleet.pass(3_600);
+
+        assertThat(startedShards()).containsOnly(0).hasSizeLessThan(200);
+        assertThat(fleet.starts.stream().map(Start::pod).distinct()).hasSizeGreaterThan(2);
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.FAILING);
+    }
+
+    @Test
+    void aShardThatFailsAtOneReplicaRunsAtAnotherAndMovesNoOtherShard() {
+        Pod pod = fleet.settled(3, 10).getFirst();
+        pod.failing.set(0);
+
+        pod.end(0, new BlockEnd.Failed("no route"));
+        fleet.pass(5);
+        assertThat(fleet.running()).isEqualTo(10);
+        fleet.pass(3_600);
+
+        assertThat(startedShards()).containsOnly(0).hasSizeLessThan(25);
+    }
+
+    @Test
+    void aBrokenReplicaReturnsItsShareAndLaterTriesOnlySingleShards() {
+        fleet.settled(3, 64);
+        Pod broken = fleet.join("broken", 64);
+        broken.failing.set(0, 64);
+
+        fleet.pass(32);
+        assertThat(fleet.running()).isEqualTo(64);
+        fleet.starts.clear();
+        fleet.pass(3_600);
+        assertThat(fleet.starts).filteredOn(start -> start.pod().equals("broken")).hasSizeBetween(1, 12);
+
+        broken.failing.clear();
+        fleet.pass(1_100);
+        assertThat(fleet.shares()).containsOnly(16);
+    }
+
+    @Test
+    void aShardThatEndsItsProcessGetsAGrowingPauseThatRestartedReplicasKeep() {
+        List<Pod> pods = fleet.settled(4, 12);
+        fleet.crashing.set(0);
+        pods.getFirst().end(0, new BlockEnd.Returned());
+
+        for (int second = 0, restarted = 0; second < 900; second++) {
+            fleet.pass(1);
+            if (restarted < fleet.crashes.size() && 15 + second > fleet.crashes.get(restarted) + 10) {
+                fleet.join("restarted-" + restarted++, 12);
+            }
+        }
+
+        assertThat(IntStream.range(1, fleet.crashes.size())
+                .mapToObj(i -> (int) (fleet.crashes.get(i) - fleet.crashes.get(i - 1)) - 1))
+                .containsExactly(0, 5, 10, 20, 40, 80, 160, 300);
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.CRASHING);
+        assertThat(fleet.running()).isEqualTo(11);
+
+        fleet.crashing.clear();
+        fleet.pass(340);
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RUNNING);
+    }
+
+    @Test
+    void aDeathDuringThePauseOfAShardDoesNotProlongThatPause() {
+        List<Pod> pods = fleet.settled(4, 64);
+        for (Pod pod : pods.subList(0, 3)) {
+            pod.die();
+            fleet.pass(1);
+        }
+
+        fleet.pass(5);
+
+        assertThat(fleet.shares()).containsExactly(64);
+    }
+
+    @Test
+    void afterTwoNodesHaveFailedAllShardsRunWithinTenSeconds() {
+        List<Pod> pods = fleet.settled(4, 64);
+
+        pods.get(0).die();
+        fleet.pass(3);
+        pods.get(1).die();
+        fleet.pass(6);
+
+        assertThat(fleet.shares()).containsExactly(32, 32);
+    }
+
+    @Test
+    void deathsThatAreFarApartDelayNoShard() {
+        for (Pod pod : fleet.settled(4, 12).subList(0, 3)) {
+            pod.die();
+            fleet.pass(0.1);
+            assertThat(fleet.running()).isEqualTo(12);
+            fleet.pass(31);
+        }
+    }
+
+    @Test
+    void replicasAtAnOlderMemberStillPassFailedShardsOnAndThenStopWriting() {
+        List<Pod> pods = fleet.settled(2, 4);
+        pods.getLast().hasOldMember = true;
+        pods.getFirst().failing.set(0, 4);
+
+        pods.getFirst().failAll();
+        fleet.pass(10);
+        assertThat(fleet.shares()).containsExactly(0, 4);
+
+        pods.getFirst().failing.clear();
+        fleet.pass(200);
+        long index = fleet.state.appliedIndex();
+        fleet.pass(600);
+        assertThat(fleet.shares()).containsExactly(2, 2);
+        assertThat(fleet.state.appliedIndex()).isEqualTo(index);
+    }
+}

@@ -1,0 +1,234 @@
+package dev.synod.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.group.Fleet.Pod;
+import dev.synod.group.GroupOwner.Warning;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Shards go to the pods that can do their work. */
+final class StandingTest {
+    private final Fleet fleet = new Fleet();
+
+    private Pod unready(String identity, int shardCount) {
+        fleet.isReady = false;
+        Pod pod = fleet.join(identity, shardCount);
+        fleet.isReady = true;
+        return pod;
+    }
+
+    /** Asks the probe every second, as a kubelet does, and returns its last answer. */
+    private String probe(Pod pod, int seconds) {
+        for (int second = 0; second < seconds && !pod.probe().isEmpty(); second++) {
+            fleet.pass(1);
+        }
+        return pod.probe();
+    }
+
+    @Test
+    void aCopyGetsNoShardEvenIfItIsAloneUntilThatIsAllowed() {
+        Pod original = fleet.settled(1, 4).getFirst();
+        Pod copy = fleet.join("copy", 4);
+        copy.standing.observe(true, true);
+        fleet.pass(120);
+        original.claim.leave();
+        fleet.pass(120);
+        assertThat(fleet.starts).isEmpty();
+        assertThat(copy.warnings).containsExactly(new Warning.Copy());
+
+        copy.standing.observe(false, true);
+        fleet.pass(2);
+
+        assertThat(copy.blocks).hasSize(4);
+    }
+
+    @Test
+    void aPodThatLosesItsLabelsHandsItsShardsOver() {
+        fleet.settled(2, 4).getFirst().standing.observe(true, true);
+
+        fleet.pass(2);
+
+        assertThat(fleet.shares()).containsExactly(0, 4);
+    }
+
+    @Test
+    void aPodThatIsNotReadyGetsOnlyOneShardOnTrialAndItsShareWhenItIsReady() {
+        List<Pod> old = fleet.settled(2, 12);
+        Pod pod = unready("new", 12);
+        fleet.pass(20);
+        old.getFirst().die();
+        fleet.pass(39);
+        assertThat(fleet.shares()).containsExactly(12, 0);
+
+        fleet.pass(3_600);
+        assertThat(fleet.shares()).containsExactly(11, 1);
+
+        pod.standing.observe(false, true);
+        fleet.pass(2);
+        assertThat(fleet.shares()).containsExactly(6, 6);
+    }
+
+    @Test
+    void aPodThatBecomesUnreadyKeepsWhatItHas() {
+        List<Pod> old = fleet.settled(2, 12);
+        old.getFirst().standing.observe(false, false);
+        fleet.join("new", 12);
+
+        fleet.pass(600);
+
+        assertThat(fleet.shares()).containsExactly(6, 3, 3);
+        assertThat(old.getFirst().signalled).isEmpty();
+    }
+
+    @Test
+    void ifNoPodIsReadyAllShareTheWork() {
+        unready("a", 8);
+        fleet.pass(5);
+        unready("b", 8);
+
+        fleet.pass(15);
+
+        assertThat(fleet.shares()).containsExactly(4, 4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void podsThatAreNotReadyDoNotChangeTheNumberOfShardsWhileAnOldPodRestarts(int replicas) {
+        Pod old = fleet.settled(1, 4).getFirst();
+        for (int i = 0; i < replicas; i++) {
+            unready("new-" + i, 6);
+        }
+        fleet.pass(120);
+
+        old.claim.leave();
+        fleet.pass(20);
+        Pod back = unready("old-0", 4);
+        fleet.pass(5);
+        back.standing.observe(false, true);
+        fleet.pass(120);
+
+        assertThat(fleet.starts).hasSize(4).allMatch(start -> start.pod().equals("old-0"));
+    }
+
+    @Test
+    void aReadyPodGetsItsNumberBackAfterALongAbsence() {
+        Pod old = fleet.settled(1, 4).getFirst();
+        unready("new", 6);
+        fleet.pass(5);
+        old.die();
+        fleet.pass(35);
+        assertThat(fleet.shares()).containsExactly(6);
+
+        fleet.join("old-0", 4);
+        fleet.pass(2);
+
+        assertThat(fleet.shares()).containsExactly(0, 4);
+    }
+
+    @Test
+    void theRestartOfTheOnlyStablePodDoesNotGiveTheShardsToACanary() {
+        Pod stable = fleet.settled(1, 4).getFirst();
+        fleet.join("canary", 6);
+        fleet.pass(60);
+
+        stable.die();
+        fleet.pass(25);
+        assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RESHARDING);
+        fleet.join("stable", 4);
+        fleet.pass(120);
+
+        assertThat(fleet.starts).hasSize(4).allMatch(start -> start.pod().equals("stable"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aFinishedRolloutChangesTheNumberOfShards(int replicas) {
+        for (Pod old : fleet.settled(replicas, 4)) {
+            Pod next = unready("new-" + old.session, 6);
+            assertThat(probe(next, 15)).isEmpty();
+            next.standing.observe(false, true);
+            fleet.pass(1);
+            old.claim.leave();
+            fleet.pass(2);
+        }
+
+        fleet.pass(replicas == 1 ? 30 : 1);
+
+        assertThat(fleet.running()).isEqualTo(6);
+    }
+
+    @Test
+    void allCountVotesAsBeforeWhileOneReplicaHasAnOlderMember() {
+        fleet.settled(1, 4).getFirst().hasOldMember = true;
+        unready("new-0", 6);
+        unready("new-1", 6);
+
+        fleet.pass(15);
+
+        assertThat(fleet.shares()).containsExactly(0, 3, 3);
+    }
+
+    @Test
+    void theProbePassesWhenOneShardHasWorkedAndNeverFailsAgain() {
+        fleet.settled(2, 12);
+        Pod next = unready("new", 12);
+
+        assertThat(probe(next, 4)).isNotEmpty();
+        assertThat(probe(next, 4)).isEmpty();
+        assertThat(fleet.starts).hasSize(1);
+
+        next.failing.set(0, 12);
+        next.failAll();
+        fleet.pass(60);
+        assertThat(next.probe()).isEmpty();
+    }
+
+    @Test
+    void aVersionWhoseWorkFailsNeverPassesTheProbeAndTriesOnlyOneShard() {
+        fleet.settled(2, 12);
+        Pod broken = unready("new", 12);
+        broken.failing.set(0, 12);
+
+        assertThat(probe(broken, 600)).startsWith("its work fails: shard ");
+
+        assertThat(fleet.starts.stream().map(Fleet.Start::shard).distinct()).hasSize(1);
+        assertThat(fleet.running()).isEqualTo(12);
+    }
+
+    @Test
+    void theProbeTriesTheShardThatWaitsForItsIdentity() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 600);
+        fleet.settled(3, 3).getLast().claim.leave();
+        fleet.pass(5);
+        Pod broken = unready("old-2", 3);
+        broken.failing.set(0, 3);
+
+        assertThat(probe(broken, 120)).startsWith("its work fails: shard ");
+    }
+
+    @Test
+    void aCrashLoopDoesNotProlongTheWaitForItsIdentity() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 60);
+        fleet.settled(3, 12).getLast().claim.leave();
+
+        for (int restart = 0; restart < 4; restart++) {
+            fleet.pass(15);
+            Pod broken = unready("old-2", 12);
+            fleet.pass(5);
+            broken.die();
+        }
+
+        assertThat(fleet.shares()).containsExactly(6, 6);
+    }
+
+    @Test
+    void aReplicaForWhichThereIsNoShardPassesTheProbe() {
+        fleet.settled(2, 2);
+
+        assertThat(probe(unready("new", 2), 8)).isEmpty();
+        assertThat(fleet.starts).isEmpty();
+    }
+}

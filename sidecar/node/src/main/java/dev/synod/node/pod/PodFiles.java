@@ -1,0 +1,30 @@
+package dev.synod.node.pod;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * What the downward API shows of this pod. Only users who may change the pod can change it, whereas every pod
+ * can reach the agent's probe port.
+ *
+ * @param isCopy whether it lacks the label of its injection, as a pod from {@code kubectl debug} does
+ * @param handover the annotation {@code synod.dev/handover}; each new value asks a leader to hand over
+ * @param isReady whether it lacks the annotation {@code synod.dev/not-ready}
+ * @param isLeader whether it has the label {@code synod.dev/leader}
+ */
+public record PodFiles(boolean isCopy, String handover, boolean isReady, boolean isLeader) {
+    /** For a sidecar without these files. */
+    static final PodFiles NONE = new PodFiles(false, "", true, false);
+
+    static PodFiles read(Path folder) throws IOException {
+        return new PodFiles(Files.readString(folder.resolve("candidate")).isBlank(),
+                optional(folder.resolve("handover")), optional(folder.resolve("not-ready")).isBlank(),
+                !optional(folder.resolve("leader")).isBlank());
+    }
+
+    /** Pods without a gate and manifests of earlier releases lack some files. */
+    private static String optional(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file) : "";
+    }
+}

@@ -1,0 +1,86 @@
+package dev.synod.node.pod;
+
+import dev.synod.claim.PodStanding;
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
+import dev.synod.node.rpc.Uncaught;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads the {@link PodFiles}, and keeps the standing of the pod current. */
+public final class PodObserver {
+    private static final Logger LOG = LoggerFactory.getLogger(PodObserver.class);
+    private static final Duration PERIOD = Duration.ofMillis(500);
+
+    private final PodStanding standing;
+    private final ScheduledExecutorService loop;
+    private volatile PodFiles files = PodFiles.NONE;
+    private boolean wereRead = true;
+
+    private PodObserver(PodStanding standing, ScheduledExecutorService loop) {
+        this.standing = standing;
+        this.loop = loop;
+    }
+
+    /**
+     * Reads the files for the first time. Call it before any work can ask for the standing.
+     *
+     * @param loop the event loop of that work
+     * @param every repeats a task on a thread that may block
+     * @throws StartException if the files cannot be read, because the pod may then be a copy
+     */
+    public static PodObserver start(Settings settings, PodStanding standing, ScheduledExecutorService loop,
+            BiConsumer<Duration, Runnable> every) throws StartException {
+        var observer = new PodObserver(standing, loop);
+        Path folder = settings.path(Setting.POD_FILES);
+        if (folder == null) {
+            return observer;
+        }
+        try {
+            observer.saw(PodFiles.read(folder));
+        } catch (IOException e) {
+            throw new StartException(ExitCode.CONFIGURATION,
+                    "the agent cannot read %s; mount the labels of its pod there: %s"
+                            .formatted(Setting.POD_FILES.flag(), e),
+                    e);
+        }
+        every.accept(PERIOD, () -> observer.readAgain(folder));
+        return observer;
+    }
+
+    /** The files as they were last read. Any thread may call it. */
+    public PodFiles files() {
+        return files;
+    }
+
+    /** The kubelet replaces the files, so a read can fail. The previous content then stays in force. */
+    private void readAgain(Path folder) {
+        try {
+            saw(PodFiles.read(folder));
+            wereRead = true;
+        } catch (IOException e) {
+            if (wereRead) {
+                LOG.warn("the agent cannot read {}: {}", Setting.POD_FILES.flag(), e.toString());
+            }
+            wereRead = false;
+        }
+    }
+
+    private void saw(PodFiles current) {
+        if (current.equals(files)) {
+            return;
+        }
+        if (current.isCopy() && !files.isCopy()) {
+            LOG.warn(PodStanding.OF_COPY);
+        }
+        var _ = Uncaught.after(loop, 0, () -> standing.observe(current.isCopy(), current.isReady()));
+        files = current;
+    }
+}

@@ -1,0 +1,47 @@
+package dev.synod.node.pod;
+
+import dev.synod.claim.WorkProbe;
+import dev.synod.node.probe.Milestone;
+import dev.synod.node.probe.ProbeAnswer;
+import dev.synod.node.probe.Probes;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Serves the {@link WorkProbe} at {@code /healthz/work}. */
+public final class WorkRoute implements Probes.Work {
+    private static final Pattern QUERY = Pattern.compile("[^?]*(?:\\?seconds=(\\d{1,4}))?");
+    private static final int SECONDS_MIN = 5;
+    private static final int SECONDS_MAX = 3_600;
+
+    private final WorkProbe probe;
+    private final Milestone passed;
+
+    /** Creates the route of a sidecar. */
+    public WorkRoute(Settings settings, WorkProbe probe) {
+        Path started = settings.path(Setting.STARTED_FILE);
+        this.probe = probe;
+        this.passed = new Milestone(started == null ? null : Path.of(started + ".work"), "for its work");
+    }
+
+    @Override
+    public boolean hasPassed() {
+        return passed.isOver(false);
+    }
+
+    @Override
+    public ProbeAnswer ask(String uri) {
+        Matcher query = QUERY.matcher(uri);
+        int seconds = !query.matches()
+                ? -1
+                : query.group(1) == null ? SECONDS_MIN : Integer.parseInt(query.group(1));
+        if (seconds < SECONDS_MIN || seconds > SECONDS_MAX) {
+            return ProbeAnswer.text(400, "the query is invalid; allowed: ?seconds=5 to ?seconds=3600");
+        }
+        String problem = probe.ask(TimeUnit.SECONDS.toNanos(seconds));
+        return passed.isOver(problem.isEmpty()) ? PASSED : ProbeAnswer.text(503, "not ready: " + problem);
+    }
+}
