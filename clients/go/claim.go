@@ -148,7 +148,7 @@ func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) 
 	}
 	s.locked(func() { s.drop(h) })
 	if request.GetGroup() != nil {
-		h.awaitLeave() // others may see the replica before its grant arrives here
+		h.awaitEnd(h.session.client.ttl) // others may see the replica before its grant arrives here
 	}
 	if isLate(context.Cause(ctx)) && !s.isSilent() {
 		err = &Error{Code: codes.Unavailable, Reason: "NO_LEADER", cause: errLate,

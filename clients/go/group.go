@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
+	"time"
 
 	"google.golang.org/grpc/codes"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
@@ -20,6 +22,8 @@ type Group struct {
 	name              string
 	shards, maxShards int
 	value             []byte
+
+	finishWithin, settleAfter, returnWithin *durationpb.Duration // nil for the default
 }
 
 // A GroupOption changes how a replica joins a group. [Group.Run] and [Group.Join] check it.
@@ -33,6 +37,24 @@ func MaxShards(count int) GroupOption { return func(g *Group) { g.maxShards = co
 
 // ReplicaValue sets what others read of this replica, such as its address; at most 512 bytes.
 func ReplicaValue(value []byte) GroupOption { return func(g *Group) { g.value = value } }
+
+// ShardsFinishWithin sets how long the work may take to end when the replica leaves, at most 24 hours. The default
+// is one [TTL]. Give the pod a longer grace period.
+func ShardsFinishWithin(d time.Duration) GroupOption {
+	return func(g *Group) { g.finishWithin = durationpb.New(d) }
+}
+
+// SettleAfter sets how long the replica waits before it takes shards from others, at most an hour. The default is
+// 10 s.
+func SettleAfter(d time.Duration) GroupOption {
+	return func(g *Group) { g.settleAfter = durationpb.New(d) }
+}
+
+// ReturnWithin sets how long the shards of the replica wait for one with the same [Identity] after it has left or
+// died, at most an hour. By default, they move at once.
+func ReturnWithin(d time.Duration) GroupOption {
+	return func(g *Group) { g.returnWithin = durationpb.New(d) }
+}
 
 // Group returns a group without joining it.
 func (c *Client) Group(name string, options ...GroupOption) *Group {
@@ -48,11 +70,11 @@ func (c *Client) Group(name string, options ...GroupOption) *Group {
 //
 // Work is a block, as in [Client.WithLock], and should run until its context ends. If the cause is [ErrShardMoved],
 // the shard stays held until work returns. Work that returns or panics before that starts again after a pause,
-// perhaps in another replica. Its error or panic is logged.
+// and in another replica if it keeps failing. Its error or panic is logged.
 //
 // When the context ends or the client is closed, the replica leaves: each shard moves to another replica when its
-// work has returned. After one [TTL], the remaining shards are lost, and Run waits for their work for at most one
-// more TTL. It then returns nil. It returns an error if the first join is invalid or not allowed, or if the
+// work has returned. After [ShardsFinishWithin], the remaining shards are lost, and Run waits for their work for at
+// most one TTL. It then returns nil. It returns an error if the first join is invalid or not allowed, or if the
 // sidecar is too old.
 func (g *Group) Run(ctx context.Context, work func(context.Context, *Shard) error) error {
 	if g.shards == 0 || work == nil {
@@ -84,7 +106,8 @@ func shardOf(key string, count int) int {
 
 func (g *Group) request(previousShards []int32) *pb.HoldRequest_Hold {
 	spec := &pb.GroupSpec{Name: g.name, Shards: clamped(g.shards), MaxShards: clamped(g.maxShards),
-		PreviousShards: previousShards}
+		PreviousShards: previousShards, FinishWithin: g.finishWithin, SettleAfter: g.settleAfter,
+		ReturnWithin: g.returnWithin}
 	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Group{Group: spec}, Value: g.value}
 }
 
@@ -98,11 +121,21 @@ func (g *Group) checkOptions() error {
 		return invalid("Shards is %d; allowed: 0 to %d", g.shards, shardsMax)
 	case g.maxShards < 0 || g.maxShards > shardsMax:
 		return invalid("MaxShards is %d; allowed: 0 to %d", g.maxShards, shardsMax)
+	case !isAtMost(g.finishWithin, 24*time.Hour):
+		return invalid("ShardsFinishWithin is %v; allowed: 0 to 24h", g.finishWithin.AsDuration())
+	case !isAtMost(g.settleAfter, time.Hour):
+		return invalid("SettleAfter is %v; allowed: 0 to 1h", g.settleAfter.AsDuration())
+	case !isAtMost(g.returnWithin, time.Hour):
+		return invalid("ReturnWithin is %v; allowed: 0 to 1h", g.returnWithin.AsDuration())
 	case len(g.value) > replicaValueBytesMax:
 		return &Error{Code: codes.InvalidArgument, Reason: "VALUE_TOO_LARGE",
 			Message: fmt.Sprintf("ReplicaValue has %d bytes; allowed: at most %d", len(g.value), replicaValueBytesMax)}
 	}
 	return nil
+}
+
+func isAtMost(d *durationpb.Duration, limit time.Duration) bool {
+	return d.AsDuration() >= 0 && d.AsDuration() <= limit
 }
 
 func invalid(format string, arguments ...any) *Error {

@@ -140,9 +140,6 @@ func (h *Hold) awaitConfirmation() {
 	h.awaitEnd(min(guaranteed, s.client.callLimit(), patience))
 }
 
-// awaitLeave waits until the replica of a dropped place has left its group, for at most one TTL.
-func (h *Hold) awaitLeave() { h.awaitEnd(h.session.client.ttl) }
-
 // awaitEnd waits until the sidecar has ended the hold, its session is over, or the limit has passed.
 func (h *Hold) awaitEnd(limit time.Duration) {
 	select {

@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -136,13 +137,13 @@ func (p *participation) previousShards() []int32 {
 	return slices.Sorted(maps.Keys(p.previous))
 }
 
-// leave waits while the sidecar moves the shards, and treats those that remain after one TTL as lost.
+// leave waits while the sidecar moves the shards, and treats those that remain after their time as lost.
 func (p *participation) leave(place *Hold) {
 	if place == nil {
 		close(p.handedOver)
 		return
 	}
-	place.awaitLeave()
+	place.awaitEnd(cmp.Or(p.finishWithin.AsDuration(), p.client.ttl))
 	p.mu.Lock()
 	remaining := slices.Collect(maps.Keys(p.running))
 	p.mu.Unlock()

@@ -10,6 +10,7 @@ from pathlib import Path
 import bench
 import example
 import jobs
+import replicas
 import restarts
 import scenarios
 import values
@@ -88,6 +89,15 @@ class Run:
     async def groups(self) -> None:
         groups = Groups(self.cluster, self.work, self.logs)
         await self.report("no shard has two owners, and the shares become even again", groups.run())
+        await self.cluster.heal()
+        await asyncio.gather(*(driver.start() for driver in self.holders))
+        await asyncio.gather(
+            *(
+                self.report(f"{driver.language}: {title}", replicas.Case(self.cluster, driver).run(steps))
+                for title, steps in replicas.cases()
+                for driver in self.holders
+            )
+        )
 
     async def values(self) -> None:
         await asyncio.gather(*(driver.start() for driver in self.holders))

@@ -109,20 +109,25 @@ const commands = {
       emit(id, "held", { token, micros: before });
       if (planned % 10 === 0 && run.attempt === 1) throw new Error("the work has failed");
     }),
-  group: (id, client, name, shards) =>
-    clients.get(client).group(name, { shards: Number(shards) }).run(async (shard) => {
+  async group(id, client, name, shards, finishMs = "0", returnMs = "0", cleanupMs = "100", first = "works") {
+    const options = { shards: Number(shards), finishWithinMs: Number(finishMs), returnWithinMs: Number(returnMs) };
+    let blocks = 0;
+    return clients.get(client).group(name, options).run(async (shard) => {
       const fields = () => ({ shard: shard.number, token: Number(shard.token), micros: micros() });
       grants.set(id, shard);
       emit(id, "granted", fields());
+      if (++blocks === 1 && first === "fails") throw new Error("a test");
+      if (blocks === 1 && first === "returns") return;
       while (!shard.signal.aborted) {
         const step = fields();
         if (shard.held) emit(id, "step", step);
         await sleep(100, undefined, { signal: shard.signal }).catch(() => {});
       }
-      await sleep(100);
+      await sleep(Number(cleanupMs));
       const last = fields();
       emit(id, shard.moving ? "moved" : "lost", last);
-    }),
+    });
+  },
   async route(id, client, name, shards, hex) {
     const group = clients.get(client).group(name, { shards: Number(shards) });
     const shard = group.shardOf(Buffer.from(hex, "hex").toString());

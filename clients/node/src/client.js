@@ -4,7 +4,7 @@ import { Candidate } from "./candidate.js";
 import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
 import { check, closed } from "./errors.js";
-import { Group } from "./group.js";
+import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
 import { perform, runAll } from "./job.js";
 import { duration } from "./session.js";
@@ -56,6 +56,9 @@ const DUE_WAIT_MS = 2000;
  * @property {number} [shards] at most 1,024; default 0, for a group that only lists its replicas
  * @property {string | Uint8Array} [value] what others see in `replicas()`, such as an address
  * @property {number} [maxShards] the greatest number of shards that this replica holds; by default there is no limit
+ * @property {number} [finishWithinMs] how long the callbacks may take to end when the replica leaves; default one TTL
+ * @property {number} [settleAfterMs] how long the replica waits before it takes shards from others; default 10 s
+ * @property {number} [returnWithinMs] how long its shards wait for the same identity when it has gone; default 0
  */
 /**
  * @typedef {object} WatchOptions
@@ -238,9 +241,14 @@ export class Client extends Values {
    * @param {string} name
    * @param {GroupOptions} [options]
    */
-  group(name, { shards = 0, value, maxShards } = {}) {
+  group(name, { shards = 0, value, maxShards, finishWithinMs, settleAfterMs, returnWithinMs } = {}) {
     checkName(name);
-    return new Group({ name, shards, maxShards }, encodeValue(value, REPLICA_BYTES_MAX), {
+    const times = {
+      finishWithin: groupTime("finishWithinMs", finishWithinMs, 86_400_000),
+      settleAfter: groupTime("settleAfterMs", settleAfterMs, 3_600_000),
+      returnWithin: groupTime("returnWithinMs", returnWithinMs, 3_600_000),
+    };
+    return new Group({ name, shards, maxShards, ...times }, encodeValue(value, REPLICA_BYTES_MAX), {
       claims: this.#claims,
       get: () => this.#call("GroupService/GetGroup", { name }),
       follow: (read, options) => this.#follow(`observe-group/${encodeURIComponent(name)}`, read, options),
@@ -271,7 +279,7 @@ export class Client extends Values {
   /**
    * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
    * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting. Before
-   * all that, runs get their `finishWithinMs`, and shards get one TTL to move to other replicas, during which the client
+   * all that, runs and shards get their `finishWithinMs`, during which the client
    * still works.
    */
   close() {

@@ -3,6 +3,7 @@ import { checkWork } from "./block.js";
 import { check } from "./errors.js";
 import { Membership } from "./membership.js";
 import { crc32 } from "./names.js";
+import { duration } from "./session.js";
 
 /** @import { WatchOptions } from "./client.js" */
 /** @import { Shard, Spec } from "./membership.js" */
@@ -28,6 +29,18 @@ const SHARDS_MAX = 1024;
  * @property {(key: string | Uint8Array) => Replica | undefined} ownerOf the owner of the shard of a key. This is right
  * also while the number of shards changes
  */
+
+/**
+ * Checks a time of a replica, and returns it as the sidecar reads it.
+ * @param {string} option
+ * @param {number | undefined} ms
+ * @param {number} limit
+ */
+export function groupTime(option, ms, limit) {
+  if (ms === undefined) return undefined;
+  check(typeof ms === "number" && ms >= 0 && ms <= limit, `${option} is ${ms}; allowed: 0 to ${limit}`);
+  return duration(ms);
+}
 
 /** A group, which this process can join or only read. */
 export class Group {
@@ -89,8 +102,9 @@ export class Group {
   }
 
   /**
-   * Moves the shards to other replicas. A callback that has not ended after one TTL loses its shard, which is released at
-   * most one TTL later. Inside such a callback, this resolves without waiting. The group can be joined again.
+   * Moves the shards to other replicas. A callback that has not ended after `finishWithinMs` loses its shard, which is
+   * released at most one TTL later. Inside such a callback, this resolves without waiting. The group can be
+   * joined again.
    */
   async leave() {
     await this.#membership?.leave();

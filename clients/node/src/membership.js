@@ -7,7 +7,7 @@ import { RETRY_MS } from "./sidecar.js";
 import { atMost, event } from "./waiting.js";
 import { finishAtTermination, isFinal, runRecorded, textOf } from "./work.js";
 
-/** @typedef {{ name: string, shards: number, maxShards?: number }} Spec */
+/** @typedef {{ name: string, shards: number, maxShards?: number, finishWithin?: string }} Spec */
 /** @typedef {(shard: Shard) => unknown} Work */
 
 const PAUSE_MS = 1000;
@@ -98,6 +98,10 @@ export class Membership {
     return this.#leaving || this.#claims.stopping;
   }
 
+  get #finishWithinMs() {
+    return 1000 * parseFloat(this.#spec.finishWithin ?? "0") || this.#claims.settings.ttlMs;
+  }
+
   async #run() {
     while (!this.#isOver) await this.#serve();
     // Work that has not ended in the handover is treated like any block of a closed client.
@@ -107,7 +111,7 @@ export class Membership {
     await Promise.all(claims.map((claim) => claim.left.fired));
   }
 
-  /** Joins once, and returns when the sidecar no longer counts this replica, or it has left for one TTL. */
+  /** Joins once, and returns when the sidecar no longer counts this replica, or its time to finish is over. */
   async #serve() {
     const group = { ...this.#spec, previousShards: [...this.#previous.keys()].sort((a, b) => a - b) };
     const place = (this.#place = this.#ask({ group, value: this.#value }));
@@ -120,7 +124,7 @@ export class Membership {
       await place.over.fired;
     }
     place.drop();
-    await atMost(this.#claims.settings.ttlMs, place.freed.fired);
+    await atMost(this.#isOver ? this.#finishWithinMs : this.#claims.settings.ttlMs, place.freed.fired);
     if (this.#isOver) return;
     if (!place.granted) this.#report(place);
     await sleep(place.granted ? RETRY_MS : PAUSE_MS);
@@ -157,7 +161,7 @@ export class Membership {
   #ask(request, place) {
     const claim = new Claim(this.#spec.name, request, Infinity);
     claim.place = place;
-    claim.finishWithinMs = this.#claims.settings.ttlMs;
+    claim.finishWithinMs = this.#finishWithinMs;
     this.#claims.add(claim);
     return claim;
   }

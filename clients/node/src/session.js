@@ -47,6 +47,7 @@ export class Session {
   #hasGroups = false;
   #hasLockSets = false;
   #hasBoundKeys = false;
+  #hasGroupTimes = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -117,7 +118,8 @@ export class Session {
     claim.session = this;
     claim.id = ++this.#lastId;
     this.claims.set(claim.id, claim);
-    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken, jobControl } });
+    const request = claim.target === "group" && !this.#hasGroupTimes ? withoutTimes(claim.request) : claim.request;
+    this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl } });
     if (!--this.#credit) this.#ping();
   }
 
@@ -131,7 +133,8 @@ export class Session {
     const isPlace = claim.target === "group";
     const awaited = claim.isJob || isPlace ? !this.#failure : claim.granted && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
-    claim.alarm.set(this.#sidecar.timeoutMs + (isPlace ? this.ttlMs : 0), () => this.#forget(claim));
+    const leaveMs = isPlace ? Math.max(this.ttlMs, claim.finishWithinMs) : 0;
+    claim.alarm.set(this.#sidecar.timeoutMs + leaveMs, () => this.#forget(claim));
   }
 
   /** Returns the remaining guarantee. If it has ended, all holds are lost before this returns. */
@@ -211,6 +214,7 @@ export class Session {
       this.#hasGroups = opened.groups ?? false;
       this.#hasLockSets = opened.lockSets ?? false;
       this.#hasBoundKeys = opened.boundKeys ?? false;
+      this.#hasGroupTimes = opened.groupTimes ?? false;
       this.#key = opened.sessionId ?? "0";
       this.#listener.ready();
     } else if (pong) {
@@ -356,4 +360,13 @@ function describe({ localAddress = "", localPort }) {
   // A sidecar listens only on loopback, so no other IPv6 address can match.
   const ip = localAddress === "::1" ? [...Array(15).fill(0), 1] : localAddress.split(".").map(Number);
   return { hostName, ip: Buffer.from(ip).toString("base64"), port: localPort };
+}
+
+/**
+ * A sidecar before release 0.9.0 would refuse the whole stream because of these fields of a group.
+ * @param {any} request
+ */
+function withoutTimes(request) {
+  const times = { finishWithin: undefined, settleAfter: undefined, returnWithin: undefined };
+  return { ...request, group: { ...request.group, ...times } };
 }

@@ -142,15 +142,26 @@ def tick(id: str, run: Run) -> None:
         raise ValueError("the work has failed")
 
 
-def consume(id: str, shard: Shard) -> None:
+def take_part(id: str, client: Client, name: str, shards: int, *settings: str) -> None:
+    finish_ms, return_ms, cleanup_ms, first = settings or ("0", "0", "100", "works")
+    ends = itertools.chain([first], itertools.repeat("works"))
+    group = client.group(name, shards=shards, finish_within=int(finish_ms) / 1000, return_within=int(return_ms) / 1000)
+    group.run(lambda shard: consume(id, shard, int(cleanup_ms) / 1000, next(ends)))
+
+
+def consume(id: str, shard: Shard, cleanup: float, end: str) -> None:
     fields = {"shard": shard.number, "token": shard.token}
     values.grants[id] = shard
     emit(id, "granted", **fields)
+    if end == "fails":
+        raise RuntimeError("a test")
+    if end == "returns":
+        return
     while not shard.lost.is_set():
         if (before := micros()) and shard.held:
             emit(id, "step", micros=before, **fields)
         shard.lost.wait(0.1)
-    time.sleep(0.1)
+    time.sleep(cleanup)
     before = micros()
     emit(id, "moved" if shard.moving else "lost", micros=before, **fields)
 
@@ -297,9 +308,8 @@ def obey(verb, id, *words):
         case "job", (client, name):
             run_job = clients[client].run_job
             in_thread(id, lambda: run_job(name, "@every 2s", lambda run: tick(id, run), time_limit=3, retries=1))
-        case "group", (client, name, shards):
-            group = clients[client].group(name, shards=int(shards))
-            in_thread(id, lambda: group.run(lambda shard: consume(id, shard)))
+        case "group", (client, name, shards, *settings):
+            in_thread(id, lambda: take_part(id, clients[client], name, int(shards), *settings))
         case "route", (client, name, shards, key):
             in_thread(id, lambda: route(clients[client].group(name, shards=int(shards)), bytes.fromhex(key).decode()))
         case "crowd", (client, name, count):

@@ -381,6 +381,39 @@ def test_a_shard_that_moves_before_its_work_has_started_is_dropped(script, threa
     assert not caplog.records
 
 
+def test_a_blocked_event_loop_gives_its_new_shard_back_and_asks_again_when_it_runs(script, threads, caplog):
+    started, loops, blocking = [], [], threading.Event()
+
+    async def main():
+        loops.append(asyncio.get_running_loop())
+        await script.group.run_async(started.append)
+
+    threads.submit(asyncio.run, main())
+    script.admit()
+    id = script.hold()
+    loops[0].call_soon_threadsafe(blocking.wait, PATIENCE)
+    script.send(granted={"id": id, "fencingToken": id, "shard": 3, "lock": "shard-3"})
+
+    assert script.drops(1) == {id: "NOT_STARTED"}
+    until(lambda: "event loop is blocked" in caplog.text)
+    assert script.requests.empty()
+    blocking.set()
+    script.give(4)
+    until(lambda: [shard.number for shard in started] == [4])
+
+
+def test_a_server_that_skips_the_exit_functions_causes_a_warning():
+    program = """if True:
+        import signal
+        from synod_client import Client
+        def handle_exit(*_): pass
+        handle_exit.__module__ = "uvicorn.server"
+        signal.signal(signal.SIGTERM, handle_exit)
+        Client("127.0.0.1:1").group("orders", shards=1).each(print)"""
+    ended = subprocess.run([sys.executable, "-c", program], capture_output=True, timeout=PATIENCE, check=True)
+    assert b"close the client at the end of the lifespan" in ended.stderr
+
+
 def test_work_cannot_release_its_shard_and_so_hide_its_failure(script, threads):
     def consume(shard):
         shard.release()
@@ -443,6 +476,12 @@ def test_a_full_state_is_logged_once_and_the_replica_keeps_trying(script, thread
     assert joining.result(PATIENCE) is print
     script.admit()
     assert caplog.text.count("'orders' does not run") == 1
+
+
+def test_an_older_sidecar_gets_no_times_that_it_would_refuse(script, threads):
+    threads.submit(script.client.group("orders", shards=4, finish_within=1, return_within=5).each, print)
+    hold = script.requests.get(timeout=PATIENCE)["hold"]
+    assert sorted(hold["group"]) == ["maxShards", "name", "previousShards", "shards"]
 
 
 def test_a_sidecar_without_groups_gets_no_hold(script, threads):

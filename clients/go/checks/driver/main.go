@@ -182,11 +182,19 @@ func job(c *synod.Client, id, name string) {
 	}, synod.TimeLimit(3*time.Second), synod.Retries(1)), nil)
 }
 
-func consume(g *synod.Group, id string) {
+// consume gets the words of the command from the name on, and the defaults for those that are optional.
+func consume(c *synod.Client, id string, words []string) {
+	millis := func(index int) time.Duration { return time.Duration(number(words[index])) * time.Millisecond }
+	g := c.Group(words[0], synod.Shards(number(words[1])), synod.ShardsFinishWithin(millis(2)),
+		synod.ReturnWithin(millis(3)))
+	var blocks atomic.Int32
 	report(id, g.Run(context.Background(), func(ctx context.Context, s *synod.Shard) error {
 		stamped := func() fields { return fields{"shard": s.Number(), "token": s.Token(), "micros": micros()} }
 		grants.Store(id, s.Hold)
 		emit("granted", id, stamped())
+		if blocks.Add(1) == 1 && words[5] != "works" {
+			return map[string]error{"fails": errors.New("a test")}[words[5]]
+		}
 		for ctx.Err() == nil {
 			if step := stamped(); s.Held() {
 				emit("step", id, step)
@@ -196,7 +204,7 @@ func consume(g *synod.Group, id string) {
 			case <-time.After(100 * time.Millisecond):
 			}
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(millis(4))
 		if last := stamped(); s.Moving() {
 			emit("moved", id, last)
 		} else {
@@ -299,7 +307,7 @@ func main() {
 		case "job":
 			go job(c, id, words[3])
 		case "group":
-			go consume(c.Group(words[3], synod.Shards(number(words[4]))), id)
+			go consume(c, id, append(words[3:], "0", "0", "100", "works"))
 		case "route":
 			go route(c.Group(words[3], synod.Shards(number(words[4]))), id, words[5])
 		case "crowd":

@@ -90,12 +90,27 @@ def election_request(name: str, value: bytes | str) -> Message:
     return {"election": checked_name(name), "value": _encoded_value(value, _CANDIDATE_BYTES_MAX)}
 
 
-def group_request(name: str, shards: int, value: bytes | str, max_shards: int | None) -> Message:
+def group_request(name: str, shards: int, value: bytes | str, max_shards: int | None, times: Message) -> Message:
     require(type(shards) is int and 0 <= shards <= SHARDS_MAX, f"shards is {shards!r}; allowed: 0 to 1024")
     allowed = max_shards is None or (type(max_shards) is int and 1 <= max_shards <= SHARDS_MAX)
     require(allowed, f"max_shards is {max_shards!r}; allowed: 1 to 1024, or None for no limit")
-    group = {"name": checked_name(name), "shards": shards, "maxShards": max_shards or 0}
+    group = {"name": checked_name(name), "shards": shards, "maxShards": max_shards or 0, **times}
     return {"group": group, "value": _encoded_value(value, _REPLICA_BYTES_MAX)}
+
+
+def group_times(finish_within: float, settle_after: float | None, return_within: float) -> Message:
+    """Has only the fields that differ from their defaults."""
+    times: Message = {}
+    for field, key, seconds, default, limit in (
+        ("finish_within", "finishWithin", finish_within, 0, 86400),
+        ("settle_after", "settleAfter", settle_after, None, 3600),
+        ("return_within", "returnWithin", return_within, 0, 3600),
+    ):
+        if seconds != default:
+            allowed = isinstance(seconds, int | float) and 0 <= seconds <= limit
+            require(allowed, f"{field} is {seconds!r}; allowed: 0 to {limit} seconds")
+            times[key] = f"{seconds:.3f}s"
+    return times
 
 
 def _encoded_value(value: bytes | str, bytes_max: int) -> str:

@@ -12,6 +12,7 @@ from ._arguments import (
     checked_wait,
     election_request,
     group_request,
+    group_times,
     job_request,
     lock_request,
     lock_set_request,
@@ -162,12 +163,26 @@ class Client(ValueCalls):
         request = job_request(name, schedule, zone, catch_up, attempts, time_limit, 0, finish_within)
         return Job(self._session, request, work).run_due()
 
-    def group(self, name: str, *, shards: int = 0, value: bytes | str = b"", max_shards: int | None = None) -> Group:
+    def group(
+        self,
+        name: str,
+        *,
+        shards: int = 0,
+        value: bytes | str = b"",
+        max_shards: int | None = None,
+        finish_within: float = 0,
+        settle_after: float | None = None,
+        return_within: float = 0,
+    ) -> Group:
         """Returns a group, whose `shards` are spread evenly over all replicas that join it. This call does not join.
 
-        Others see `value`, such as an address, in `replicas()`. This replica holds at most `max_shards` shards.
+        Others see `value`, such as an address, in `replicas()`. This replica holds at most `max_shards` shards. It
+        takes shards from others after `settle_after` seconds, 10 by default. When it leaves, its blocks get
+        `finish_within` seconds to end, or else one TTL. Its shards then wait `return_within` seconds for a replica with
+        the same identity.
         """
-        return Group(self, group_request(name, shards, value, max_shards))
+        times = group_times(finish_within, settle_after, return_within)
+        return Group(self, group_request(name, shards, value, max_shards, times))
 
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
@@ -181,8 +196,8 @@ class Client(ValueCalls):
         """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
 
         It does not wait for blocks in a block, on the event loop of a block, or in a signal handler. Each of their
-        locks is then freed when its block ends. Before all that, runs get their `finish_within`, and shards get one
-        TTL to move to other replicas, during which the client still works.
+        locks is then freed when its block ends. Before all that, runs and shards get their `finish_within`, during
+        which the client still works.
         """
         for changes, seconds_left in self._session().close(blocking=True):
             changes.wait(seconds_left)

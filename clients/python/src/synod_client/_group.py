@@ -102,7 +102,7 @@ class Group(ProcessBound):
     def leave(self) -> None:
         """Moves the shards to other replicas, and waits for that as `Client.close()` does. It can join again later.
 
-        A block that has not ended after one TTL loses its shard, which is released at most one TTL later.
+        A block that has not ended after `finish_within` loses its shard, which is released at most one TTL later.
         """
         if membership := self._membership:
             membership.changes.wait(membership.leave(blocking=True))

@@ -6,12 +6,14 @@ import asyncio
 import copy
 import math
 from collections.abc import Callable
+from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
 
 from ._claim import FAILED, NOT_STARTED, Claim, may_wait_for
 from ._errors import SynodError, closed, log
 from ._hold import Hold
+from ._pulse import Pulse
 from ._session import Session
 from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import Changes, now, start_thread
@@ -47,7 +49,9 @@ class Membership:
         self._current_session = session  # keeps the client alive
         self._session = session()
         self._request, self._name = request, request["group"]["name"]
+        self._finish_within = float(request["group"].get("finishWithin", "0s")[:-1]) or self._session.ttl
         self.changes = Changes()
+        self._is_blocked: Callable[[], bool] = lambda: False
         self._start_block: Callable[[Shard], object] | None = None
         self._blocks: set[Claim] = set()
         self._tasks: set[asyncio.Task[None]] = set()  # the event loop has only weak references
@@ -85,14 +89,25 @@ class Membership:
             except work.failures as error:
                 self._report_failure(shard, error)
 
-        def create_task(shard: Shard) -> None:
-            task = loop.create_task(perform(shard), name=f"synod-shard-{shard.number}")
-            self._tasks.add(task)
-            task.add_done_callback(self._tasks.discard)
-            task.add_done_callback(lambda _: self._end_block(shard))  # also if it is cancelled before its start
+        def create_task(waiting: list[Shard]) -> None:
+            with suppress(IndexError):  # the shard was given back
+                shard = waiting.pop()
+                task = loop.create_task(perform(shard), name=f"synod-shard-{shard.number}")
+                self._tasks.add(task)
+                task.add_done_callback(self._tasks.discard)
+                task.add_done_callback(lambda _: self._end_block(shard))  # also if it is cancelled before its start
+                self.changes.notify()
+
+        def start_block(shard: Shard) -> None:
+            """Returns when the task exists, because a request for the next shard tells the sidecar that it does."""
+            waiting = [shard]  # the thread that removes it decides
+            loop.call_soon_threadsafe(create_task, waiting, context=context)
+            self.changes.wait(lambda: RETRY_SECONDS if waiting and not self._is_blocked() else 0)
+            with suppress(IndexError):
+                self._end_block(waiting.pop())
 
         context = copy_context()  # the tasks see the context variables of the caller
-        self._start_block = lambda shard: loop.call_soon_threadsafe(create_task, shard, context=context)
+        self._start_block, self._is_blocked = start_block, Pulse(loop).is_blocked
 
     def start(self) -> None:
         if self._session.stopping:
@@ -111,7 +126,7 @@ class Membership:
 
     def until_answered(self, deadline: float) -> float:
         """The seconds that the caller may still wait for the first join. Later refusals are only logged."""
-        is_delayed = self._logged or (self._place and self._place.refusal) or self._session.outage()
+        is_delayed = self._logged or (self._place and self._place.refusal) or self._session.has_failed()
         if is_delayed or now() >= deadline:
             self._answer(None)
         return 0 if self._answers[:1] == [None] else min(self.until_left(), RETRY_SECONDS)
@@ -164,7 +179,7 @@ class Membership:
         return self._leaving or self._session.stopping or self._session.inherited()
 
     def _serve(self) -> None:
-        """Joins once, and returns when the sidecar no longer counts this replica, or it has left for one TTL."""
+        """Joins once, and returns when the sidecar no longer counts this replica, or its time to finish is over."""
         spec = {**self._request["group"], "previousShards": sorted(self._previous.copy())}
         place = self._place = Claim(self._name, {**self._request, "group": spec}, None, self.changes)
         if self._acquire(place):
@@ -178,17 +193,21 @@ class Membership:
         self._wait(lambda: 0 if place.freed else math.inf)
         if not self._is_over():
             self._pause_after(place)
-        deadline = now() + self._session.ttl
+        deadline = now() + (self._finish_within if self._is_over() else self._session.ttl)
         self.changes.wait(lambda: 0 if place.freed or self._session.inherited() else deadline - now())
 
     def _take_shards(self, place: Claim, start_block: Callable[[Shard], object]) -> None:
         is_first = True
         while place.check() and not self._is_over():
+            if self._is_blocked():
+                log.warning("The event loop is blocked, so this replica of %r takes no further shard.", self._name)
+                self._wait(lambda: RETRY_SECONDS if self._is_blocked() and place.check() else 0)
+                continue
             claim = Claim(self._name, {"shardOf": self._name}, None)
             claim.place = place
             if not self._acquire(claim):
                 self._release(claim)
-                if place.check() and not self._is_over():
+                if place.check() and not self._is_over() and not self._is_blocked():
                     self._pause_after(claim)
                 continue
             if is_first:
@@ -207,7 +226,7 @@ class Membership:
     def _acquire(self, claim: Claim) -> bool:
         """Waits for a grant. The block of a shard later enters the claim as if it had asked itself."""
         session = self._session
-        claim.began, claim.inherited, claim.finish_within = now(), session.inherited, session.ttl
+        claim.began, claim.inherited, claim.finish_within = now(), session.inherited, self._finish_within
         try:
             session.add(claim)
         except SynodError:  # the client is closed
@@ -215,7 +234,8 @@ class Membership:
             return False
         if claim.place:
             claim.changes.listeners.add(self.changes.notify)
-        self._wait(lambda: 0 if claim.place and claim.place.ended else session.until_decided(claim))
+        place = claim.place
+        self._wait(lambda: 0 if place and (place.ended or self._is_blocked()) else session.until_decided(claim))
         claim.changes.listeners.discard(self.changes.notify)
         return claim.granted
 

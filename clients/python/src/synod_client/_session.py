@@ -34,6 +34,7 @@ _ANSWER_SECONDS = 1.5
 _SILENCE_SECONDS = 8
 # A new session waits for the disks of the members.
 _OPEN_SECONDS = 30
+_GROUP_TIMES = ("finishWithin", "settleAfter", "returnWithin")
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
@@ -159,6 +160,10 @@ class Session:
             return self.sidecar.unavailable("the connection is silent")
         return self._outage
 
+    def has_failed(self) -> bool:
+        """Whether the connection has failed, or there is no quorum. Unlike in `outage`, silence does not count."""
+        return self._outage is not None
+
     def end_work(self) -> None:
         """Ends the jobs and leaves the groups as close() does, and waits for that. Other holds remain."""
         claims = [claim for claim in self._claims.copy() if claim.is_assigned]
@@ -258,6 +263,8 @@ class Session:
         except SynodError as error:
             claim.end(error)
             return False
+        if claim.kind == "group" and not stream.has_group_times:
+            request["group"] = {key: each for key, each in request["group"].items() if key not in _GROUP_TIMES}
         if claim.is_job and stream.has_job_control:
             request["jobControl"] = True
         if claim.wait is not None:
@@ -338,6 +345,7 @@ class Session:
             stream.has_groups = message["opened"].get("groups", False)
             stream.has_lock_sets = message["opened"].get("lockSets", False)
             stream.has_bound_keys = message["opened"].get("boundKeys", False)
+            stream.has_group_times = message["opened"].get("groupTimes", False)
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):

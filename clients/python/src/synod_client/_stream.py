@@ -23,7 +23,7 @@ class Stream:
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
         self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
-        self.has_lock_sets = self.has_bound_keys = False
+        self.has_lock_sets = self.has_bound_keys = self.has_group_times = False
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
         self.unanswered_pings = 0
         self.unsent = bytearray()

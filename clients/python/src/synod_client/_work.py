@@ -9,11 +9,12 @@ import threading
 import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
+from functools import cache
 from typing import Generic, TypeVar
 
 from ._claim import FAILED, LOST, NOT_STARTED, SUCCEEDED, Claim
 from ._decorator import finished, refuse_generator
-from ._errors import InvalidArgument, LockLost, SynodError
+from ._errors import InvalidArgument, LockLost, SynodError, log
 from ._hold import Hold
 from ._session import end_all_work
 from ._waiting import start_thread
@@ -91,9 +92,18 @@ def first_line(error: BaseException) -> str:
     return line[:_ERROR_LENGTH_MAX].encode(errors="replace").decode().partition("\n")[0]
 
 
+@cache  # once in a process
+def _warn_of_server(package: str) -> None:
+    """These servers end the process without running the functions of atexit."""
+    if place := {"uvicorn": "at the end of the lifespan", "billiard": "in worker_process_shutdown"}.get(package):
+        log.warning("This server stops without a signal for jobs and shards, unless you close the client %s.", place)
+
+
 def handle_termination() -> None:
     """By default, SIGTERM ends the process at once. An application with its own handler calls close() or exits."""
-    if threading.current_thread() is not threading.main_thread() or signal.getsignal(signal.SIGTERM) != signal.SIG_DFL:
+    handler = signal.getsignal(signal.SIGTERM)
+    _warn_of_server(str(getattr(handler, "__module__", "")).partition(".")[0])
+    if threading.current_thread() is not threading.main_thread() or handler != signal.SIG_DFL:
         return
 
     def finish() -> None:

@@ -48,6 +48,7 @@ public final class Driver {
 
     private final String[] words;
     private final String id;
+    private final AtomicInteger blocks = new AtomicInteger();
     private boolean signalled;
 
     private Driver(String[] words) {
@@ -88,7 +89,8 @@ public final class Driver {
                 case "first" -> first();
                 case "job" -> CLIENTS.get(words[2]).get().job(words[3], "@every 2s")
                         .timeLimit(Duration.ofSeconds(3)).retries(1).start(this::tick);
-                case "group" -> group().start(this::consume);
+                case "group" -> group().finishWithin(millis(5, 0)).returnWithin(millis(6, 0))
+                        .start(this::consume);
                 case "route" -> route(group(), text(words[5]));
                 case "crowd" -> crowd(client().lock(words[3]));
                 case "puts" -> {
@@ -211,17 +213,30 @@ public final class Driver {
         return CLIENTS.get(words[2]).get().group(words[3]).shards(Integer.parseInt(words[4]));
     }
 
+    private Duration millis(int index, long otherwise) {
+        return Duration.ofMillis(index < words.length ? Long.parseLong(words[index]) : otherwise);
+    }
+
     private void consume(Shard shard) {
         String fields = ",\"shard\":" + shard.number() + ",\"token\":" + shard.fencingToken();
         ValueCommands.FENCES.put(id, commit -> commit.whileHeld(shard));
         print("granted", fields);
+        if (words.length > 8 && blocks.incrementAndGet() == 1 && !words[8].equals("works")) {
+            if (words[8].equals("fails")) {
+                throw new IllegalStateException("a test");
+            }
+            return;
+        }
         do {
             long before = micros();
             if (shard.isHeld()) {
                 print("step", before, fields);
             }
         } while (sleepUnlessSignalled());
-        sleepUnlessSignalled();
+        long end = System.nanoTime() + millis(7, 100).toNanos();
+        while (System.nanoTime() - end < 0) {
+            sleepUnlessSignalled();
+        }
         long before = micros();
         print(shard.isMoving() ? "moved" : "lost", before, fields);
     }

@@ -187,7 +187,7 @@ public final class Coordination implements AutoCloseable {
      * Ends the session, which releases everything that it owns, and closes the connection. The client
      * notifies its listeners first, as described for this class, and waits at most one TTL for its tasks. If
      * such a task calls this method, the session ends when the task does. Before all that, runs of jobs get
-     * their {@link Job#finishWithin}, and replicas get one TTL to hand their shards over. The client still
+     * their {@link Job#finishWithin}, and replicas their {@link Group#finishWithin}. The client still
      * works during that time. Never throws.
      */
     @Override

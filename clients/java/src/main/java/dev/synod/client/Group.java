@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,13 +37,13 @@ public final class Group {
     /** Returns this group with at most 1,024 shards. Without shards, a group only lists its replicas. */
     public Group shards(int count) {
         checkCount("shards", count);
-        return new Group(client, replicas, spec.toBuilder().setShards(count).build(), value);
+        return with(spec.toBuilder().setShards(count));
     }
 
     /** Returns this group with a limit for the shards of this replica; the default of 0 is no limit. */
     public Group maxShards(int atMost) {
         checkCount("maxShards", atMost);
-        return new Group(client, replicas, spec.toBuilder().setMaxShards(atMost).build(), value);
+        return with(spec.toBuilder().setMaxShards(atMost));
     }
 
     /** Returns this group with what others read of this replica, such as its address; at most 512 bytes. */
@@ -53,6 +54,39 @@ public final class Group {
                     .formatted(bytes, VALUE_BYTES_MAX));
         }
         return new Group(client, replicas, spec, shown);
+    }
+
+    /**
+     * Returns this group with the time that the tasks have to end when the replica is closed, at most 24
+     * hours. The default of zero stands for one TTL. Give the pod a longer grace period.
+     */
+    public Group finishWithin(Duration atMost) {
+        return with(spec.toBuilder().setFinishWithin(checked("finishWithin", atMost, 24)));
+    }
+
+    /** Returns this group with the wait before it takes shards from other replicas; 10 s by default. */
+    public Group settleAfter(Duration wait) {
+        return with(spec.toBuilder().setSettleAfter(checked("settleAfter", wait, 1)));
+    }
+
+    /**
+     * Returns this group with the time for which the shards of this replica wait for one with the same
+     * identity, after it has left or died. By default, they move at once.
+     */
+    public Group returnWithin(Duration atMost) {
+        return with(spec.toBuilder().setReturnWithin(checked("returnWithin", atMost, 1)));
+    }
+
+    private Group with(GroupSpec.Builder changed) {
+        return new Group(client, replicas, changed.build(), value);
+    }
+
+    private static com.google.protobuf.Duration checked(String setting, Duration time, int hoursMax) {
+        if (time.isNegative() || time.compareTo(Duration.ofHours(hoursMax)) > 0) {
+            throw new IllegalArgumentException(
+                    "%s is %s s; allowed: 0 to %s h".formatted(setting, time.toSeconds(), hoursMax));
+        }
+        return Times.proto(time.toNanos());
     }
 
     /**

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +40,10 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
     /** A new session waits for the disks of the members. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** After these, the session lasts as long as it was guaranteed. After others, it may have been closed. */
+    private static final Set<ErrorReason> DISCONNECTS = Set.of(ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE,
+            ErrorReason.ERROR_REASON_DRAINING, ErrorReason.ERROR_REASON_NO_LEADER);
 
     final long ttlNanos;
     final CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -200,6 +205,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     public void onClose(Status status, Metadata trailers) {
         client.loop().execute(() -> {
             CoordinationException why = Failures.of(status.asRuntimeException(trailers), "Hold", false);
+            if (!over && DISCONNECTS.contains(why.reason())) {
+                holds.values().forEach(StreamHold::disconnect);
+            }
             if (opened != null) { // the error may concern one hold; the next stream shows whether it lasts
                 why = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
                         String.valueOf(why.getMessage()));

@@ -82,7 +82,7 @@ final class Participation {
                 hold -> hold.end(JobOutcome.JOB_OUTCOME_FAILED, "the task has called System.exit", false));
     }
 
-    /** Leaves the group. The future is completed when all shards have moved, or after one TTL. */
+    /** Leaves the group. The future is completed when all shards have moved, or their time is over. */
     synchronized CompletableFuture<Void> leave() {
         if (!leaving) {
             leaving = true;
@@ -228,7 +228,9 @@ final class Participation {
             return;
         }
         hold.withdraw();
-        Runnable cancel = client.loop().cancellable(this::stopTasks, streams.settings.ttlNanos());
+        long finishNanos = Times.nanos(request.getGroup().getFinishWithin());
+        Runnable cancel = client.loop().cancellable(this::stopTasks,
+                finishNanos == 0 ? streams.settings.ttlNanos() : finishNanos);
         Futures.whenDone(hold.ended, (answer, never) -> client.loop().execute(() -> {
             cancel.run();
             stopTasks();

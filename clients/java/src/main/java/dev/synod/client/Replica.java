@@ -54,9 +54,9 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Leaves the group. Each shard moves to another replica when its task has ended. After one TTL, the
-     * remaining shards are lost, and the client waits for their tasks for at most one more TTL. In a task of
-     * this replica, or after an interrupt, this does not wait.
+     * Leaves the group. Each shard moves to another replica when its task has ended. After
+     * {@link Group#finishWithin}, the remaining shards are lost, and the client waits for their tasks for at
+     * most one TTL. In a task of this replica, or after an interrupt, this does not wait.
      */
     @Override
     public void close() {

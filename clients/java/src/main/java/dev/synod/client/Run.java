@@ -67,8 +67,8 @@ public final class Run {
     }
 
     /**
-     * Returns how long the work may still take to end after a stop or its time limit, while no other run can
-     * start. It is zero in all other cases.
+     * Returns how long the work may still take to end after a stop, its time limit or a broken connection
+     * to the sidecar, while no other run can start. It is zero in all other cases.
      */
     public Duration stoppingFor() {
         return Duration.ofNanos(hold.stoppingNanos());

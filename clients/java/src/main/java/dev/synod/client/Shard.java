@@ -57,6 +57,14 @@ public final class Shard {
         return Duration.ofNanos(hold.leftNanos());
     }
 
+    /**
+     * Returns how long the task may still take to end after the connection to the sidecar has broken, while
+     * no other replica can get the shard. It is zero in all other cases.
+     */
+    public Duration stoppingFor() {
+        return Duration.ofNanos(hold.stoppingNanos());
+    }
+
     /** Returns whether the shard is still guaranteed, by the clock of this process; also during a move. */
     public boolean isHeld() {
         return hold.leftNanos() > 0;

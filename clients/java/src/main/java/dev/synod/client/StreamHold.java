@@ -50,6 +50,8 @@ final class StreamHold {
     private volatile boolean graceful;
     /** Whether the signal came from a stop, which leaves the lock with the run. */
     private volatile boolean stopped;
+    /** Whether the stream has broken, which leaves its last guarantee in force. */
+    private volatile boolean disconnected;
     private volatile long signalledNanos;
     // Guarded by this:
     private final List<Consumer<Loss>> waitingListeners = new ArrayList<>();
@@ -159,10 +161,18 @@ final class StreamHold {
         }
     }
 
+    /** The stream ends, and the sidecar has not reported the end of the session. Call on the loop. */
+    void disconnect() {
+        if (!lost.isDone()) {
+            signalledNanos = client.time().nanos();
+        }
+        disconnected = !ended.isDone() && (stopped || !lost.isDone());
+    }
+
     /** See {@link Run#stoppingFor}. */
     long stoppingNanos() {
         HoldStream own = stream;
-        return own == null || !stopped || !isRunning() || ended.isDone()
+        return own == null || !isRunning() || !disconnected && (!stopped || ended.isDone())
                 ? 0
                 : Math.max(0,
                         Math.min(own.leftNanos(), signalledNanos + own.ttlNanos - client.time().nanos()));
