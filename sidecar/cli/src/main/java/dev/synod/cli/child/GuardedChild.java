@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * If the guarantee is renewed after TERM was sent, the child is stopped all the same. If this process itself
- * is killed, the child continues to run, and only the fencing token protects the resource.
+ * is killed, a {@link Watchdog} kills the child.
  */
 public final class GuardedChild {
     static final long POLL_MILLIS = 20;

@@ -63,10 +63,13 @@ public final class ProcessFamily {
      * @throws CommandException if the program does not exist or cannot be run
      */
     public static ProcessFamily start(List<String> command, Map<String, String> variables) {
-        String mark = UUID.randomUUID().toString();
+        String mark = Watchdog.MARK_PREFIX + UUID.randomUUID();
         Map<String, String> all = new HashMap<>(variables);
         all.put(MARK, mark);
-        return new ProcessFamily(UserCommand.start(command, all), mark);
+        Watchdog.start();
+        Process started = UserCommand.start(command, all);
+        Watchdog.watch(started);
+        return new ProcessFamily(started, mark);
     }
 
     /** The command itself. */

@@ -27,6 +27,7 @@ public final class ReleaseOnExit implements AutoCloseable {
     private final Thread hook = new Thread(this::end, "release-on-exit");
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Duration finishWithin;
+    private final Duration commandMax;
     private final boolean handsOver;
     private final Set<ProcessFamily> running = new HashSet<>();
     private boolean releases;
@@ -41,10 +42,11 @@ public final class ReleaseOnExit implements AutoCloseable {
 
     /** The same, but a running command may continue for this time before it is asked to end. */
     public ReleaseOnExit(Duration finishWithin) {
-        this(finishWithin, false);
+        this(finishWithin, COMMAND_MAX, false);
     }
 
-    private ReleaseOnExit(Duration finishWithin, boolean handsOver) {
+    private ReleaseOnExit(Duration finishWithin, Duration commandMax, boolean handsOver) {
+        this.commandMax = commandMax;
         this.finishWithin = finishWithin;
         this.handsOver = handsOver;
         Runtime.getRuntime().addShutdownHook(hook);
@@ -54,9 +56,13 @@ public final class ReleaseOnExit implements AutoCloseable {
      * For a replica of a group, whose commands run on other threads. This thread is interrupted at once, and
      * leaves the group. The sidecar then stops each command when the next owner is ready. Commands that it
      * has not stopped within 2 s are asked to end as usual.
+     *
+     * @param commandMax how long they may then take, if that is longer than usual
      */
-    public static ReleaseOnExit withHandover() {
-        return new ReleaseOnExit(HANDOVER_MAX, true);
+    public static ReleaseOnExit withHandover(Duration commandMax) {
+        return new ReleaseOnExit(HANDOVER_MAX,
+                commandMax.compareTo(COMMAND_MAX) > 0 ? commandMax : COMMAND_MAX,
+                true);
     }
 
     /**
@@ -159,7 +165,7 @@ public final class ReleaseOnExit implements AutoCloseable {
     private void end(ProcessFamily command) {
         command.endWithThisProcess();
         try {
-            if (!command.awaitEnd(COMMAND_MAX, this::isClosedWithin)) {
+            if (!command.awaitEnd(commandMax, this::isClosedWithin)) {
                 command.end(true);
             }
         } catch (InterruptedException e) {

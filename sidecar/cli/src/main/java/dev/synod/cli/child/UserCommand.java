@@ -49,6 +49,10 @@ public final class UserCommand {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         restoreLocale(builder.environment(), System.getProperty(LOCALE));
         builder.environment().putAll(variables);
+        return start(builder);
+    }
+
+    static Process start(ProcessBuilder builder) {
         try {
             return builder.start();
         } catch (IOException e) {

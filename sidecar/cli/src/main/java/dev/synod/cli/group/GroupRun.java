@@ -6,6 +6,7 @@ import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
 import dev.synod.cli.child.UserCommand;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -39,14 +40,14 @@ import picocli.CommandLine.Spec;
                     most one process. It finds its number, from 0, in SYNOD_SHARD, the number of all shards \
                     in SYNOD_SHARDS, the name of the group in SYNOD_GROUP_NAME, and its lock and fencing \
                     token in SYNOD_LOCK_NAME and SYNOD_FENCING_TOKEN. A command that ends starts again after \
-                    a pause; after an exit status other than 0, preferably in another replica.""",
+                    a pause. One that keeps failing moves to a replica whose commands work.""",
             "",
             """
                     When a shard moves, its command and all processes that it started are asked to end \
                     (TERM). They keep the shard until they have ended, and are never killed for a move. If \
                     the shard cannot be renewed in time, they get TERM, and KILL before another replica can \
                     start. When synodctl is asked to end, it hands its shards over: the commands get TERM, \
-                    and KILL after about 10s, or after --ttl if that is shorter.""",
+                    and KILL after --finish-within.""",
             "",
             """
                     Without --shards, the group only lists its replicas. The command then starts once, when \
@@ -82,8 +83,8 @@ final class GroupRun implements Callable<Integer> {
 
     @Option(names = "--shards", paramLabel = "N",
             description = """
-                    The number of shards of the group, 1 to 1024. If replicas differ, the number of most \
-                    replicas is in force, and the others get no shard.""")
+                    The number of shards of the group, 1 to 1024. If replicas differ, the number that most \
+                    ready replicas ask for is in force, and the others get no shard.""")
     private @Nullable Integer shards;
 
     @Option(names = "--max-shards", paramLabel = "N",
@@ -93,18 +94,42 @@ final class GroupRun implements Callable<Integer> {
     @Option(names = "--value", paramLabel = "TEXT",
             description = "What others can read about this replica, such as its address; at most 512 bytes.")
     private String value = "";
+
+    @Option(names = "--finish-within", paramLabel = "DURATION", converter = Spans.class,
+            description = """
+                    When synodctl is asked to end, give the commands DURATION between TERM and KILL; default \
+                    about 10s, or --ttl if that is shorter. Give the pod a longer \
+                    terminationGracePeriodSeconds.""")
+    private Duration finishWithin = Duration.ZERO;
+
+    @Option(names = "--settle-after", paramLabel = "DURATION", converter = Spans.class,
+            description = "Take shards from other replicas only after DURATION in the group; default 10s.")
+    private @Nullable Duration settleAfter;
+
+    @Option(names = "--return-within", paramLabel = "DURATION", converter = Spans.class,
+            description = """
+                    When this replica has left or died, let its shards wait for DURATION for a replica with \
+                    the same identity, as in the restart of a StatefulSet; default no wait.""")
+    private Duration returnWithin = Duration.ZERO;
     // spotless:on
 
     @Override
     public Integer call() throws InterruptedException {
         check();
-        try (ReleaseOnExit exit = shards == null ? new ReleaseOnExit() : ReleaseOnExit.withHandover();
+        try (ReleaseOnExit exit =
+                shards == null ? new ReleaseOnExit() : ReleaseOnExit.withHandover(finishWithin);
                 Notices.OfClient notices = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
             notices.setFilter(warning -> !(warning.getThrown() instanceof ShardCommand.Failed));
-            Group group = ClientOptions.checked(() -> coordination.group(name).value(Value.of(value)));
+            Group group = ClientOptions.checked(() -> group(coordination));
             return shards == null ? runListed(group, exit) : runShards(group, shards, exit);
         }
+    }
+
+    private Group group(Coordination coordination) {
+        Group group = coordination.group(name).value(Value.of(value)).finishWithin(finishWithin)
+                .returnWithin(returnWithin);
+        return settleAfter == null ? group : group.settleAfter(settleAfter);
     }
 
     private void check() {
@@ -122,6 +147,10 @@ final class GroupRun implements Callable<Integer> {
             throw new CommandException(ExitStatus.USAGE, shards == null
                     ? "--max-shards has no effect without --shards"
                     : "--max-shards is %s; allowed: 1 to 1024".formatted(maxShards));
+        }
+        if (shards == null && (settleAfter != null || !finishWithin.isZero() || !returnWithin.isZero())) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--finish-within, --settle-after and --return-within have no effect without --shards");
         }
         UserCommand.check(command); // now, and not at the first shard
     }

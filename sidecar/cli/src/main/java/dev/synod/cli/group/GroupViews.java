@@ -59,6 +59,12 @@ public final class GroupViews {
             parts.add("%s %s another number of shards".formatted(others,
                     others == 1 ? "replica wants" : "replicas want"));
         }
+        long hindered =
+                group.getReplicasList().stream().filter(replica -> !replica.getObstacle().isEmpty()).count();
+        if (hindered > 0) {
+            parts.add("%s %s fewer shards".formatted(hindered,
+                    hindered == 1 ? "replica takes" : "replicas take"));
+        }
         return parts.toString();
     }
 
@@ -121,7 +127,10 @@ public final class GroupViews {
                     replica.getShardCount(), group.getShards(),
                     replica.getShardsCount() > 0 || replica.getUsesShardCount()
                             ? "the other replicas wait until its work has ended"
-                            : "the number of most replicas counts"));
+                            : "the number that most ready replicas ask for counts"));
+        }
+        if (!replica.getObstacle().isEmpty()) {
+            notes.add(replica.getObstacle());
         }
         if (replica.getStuckShardsCount() > 0) {
             notes.add("the work of %s was asked to end, but continues"
@@ -139,12 +148,15 @@ public final class GroupViews {
         return switch (state) {
             case SHARD_STATE_NO_CAPACITY -> "no owner: no replica can take more shards";
             case SHARD_STATE_MOVING -> "the next owner waits until the work has ended";
-            case SHARD_STATE_STARTING -> "no owner: the replicas wait a few seconds for each other";
+            case SHARD_STATE_STARTING ->
+                    "no owner: the replicas wait for each other, or for one that restarts";
             case SHARD_STATE_STUCK -> "the work ignores the signal for a move; end it, or restart its pod";
-            case SHARD_STATE_RESHARDING -> "no owner: work under another number of shards has not ended";
+            case SHARD_STATE_RESHARDING ->
+                    "no owner: the number of shards changes, or waits for its replicas";
             case SHARD_STATE_FAILING -> "the work has failed, and has not run for a minute since";
             case SHARD_STATE_UNCLAIMED ->
-                    "no owner, although a replica has room; if this lasts, read its log";
+                    "no owner, although a replica should take it; if this lasts, read its log";
+            case SHARD_STATE_CRASHING -> "its last owners have died soon after it started, so it pauses";
             default -> "";
         };
     }
@@ -215,6 +227,7 @@ public final class GroupViews {
                 .with("awaitedShards", replica.getAwaitedShardsList())
                 .with("failedShards", replica.getFailedShardsList())
                 .with("error", replica.getError())
+                .with("obstacle", replica.getObstacle())
                 .with("stuckShards", replica.getStuckShardsList())
                 .with("joinRevision", replica.getJoinRevision());
     }

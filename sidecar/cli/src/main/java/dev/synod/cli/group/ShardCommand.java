@@ -48,7 +48,7 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
         all.put("SYNOD_LOCK_NAME", shard.lock());
         all.put("SYNOD_FENCING_TOKEN", shard.fencingToken().toString());
         notices.accept("%s starts, with the token %s".formatted(shard, shard.fencingToken()));
-        GuardedChild child = new GuardedChild(command, all, ttl, shard::guaranteedFor,
+        GuardedChild child = new GuardedChild(command, all, ttl, () -> keptFor(shard),
                 notice -> notices.accept(shard + ": " + notice)).pollingRarely();
         OptionalInt status;
         try {
@@ -75,6 +75,12 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
         } else {
             throw failed(shard, "exit status " + status.getAsInt());
         }
+    }
+
+    /** How long no other replica can get the shard. The connection may break between the two calls. */
+    private static Duration keptFor(Shard shard) {
+        Duration guaranteed = shard.guaranteedFor();
+        return guaranteed.isZero() ? shard.stoppingFor() : guaranteed;
     }
 
     /** The client signals a move or a loss with an interrupt, at which {@code run} would kill the child. */

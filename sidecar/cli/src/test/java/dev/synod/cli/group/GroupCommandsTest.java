@@ -8,6 +8,7 @@ import dev.synod.node.AgentNode;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
+import dev.synod.node.settings.Settings;
 import dev.synod.node.testing.LoopbackMember;
 import dev.synod.testkit.TestCluster;
 import dev.synod.testkit.link.LinkProxy;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -291,6 +294,61 @@ final class GroupCommandsTest {
             replica.destroy();
 
             assertThat(replica.waitFor()).isEqualTo(143);
+            await().atMost(PATIENCE).until(() -> starts.stream().noneMatch(Note::runs));
+        } finally {
+            replica.destroyForcibly();
+        }
+    }
+
+    @Test
+    void commandsGetTheirTimeToFinishAlthoughTheTtlIsShorter() throws Exception {
+        Process replica = Run.inOwnProcess(line(socket("agent"), "finish --shards 1 --finish-within 5m",
+                "trap 'sleep 15; note saved; exit 0' TERM; note start; sleep 600 & wait"));
+        try {
+            awaitNotes("finish", 1);
+
+            replica.destroy();
+
+            assertThat(replica.waitFor()).isEqualTo(143);
+            assertThat(notes("finish")).extracting(Note::what).containsExactly("start", "saved");
+        } finally {
+            replica.destroyForcibly();
+        }
+    }
+
+    @Test
+    void whenTheAgentRestartsACommandGetsTermAndEndsBeforeItStartsAgain() throws Exception {
+        Settings settings = LoopbackMember.settings(folder.resolve("unused"), "restarts", "127.0.0.1")
+                .with(Setting.FORM, "agent").with(Setting.MEMBERS, member.address(Setting.LISTEN_PEERS))
+                .with(Setting.NATIVE_SOCKET, folder.resolve("restarts").toString());
+        Future<Run> replica;
+        try (AgentNode _ = AgentNode.start(settings, halt)) {
+            replica = replica(socket("restarts"), "restarts --shards 1 --ttl 1m", ENDS_SLOWLY);
+            awaitNotes("restarts", 1);
+        }
+
+        try (AgentNode _ = AgentNode.start(settings, halt)) {
+            awaitNotes("restarts", 2);
+            allowEnd("restarts");
+
+            assertThat(awaitNotes("restarts", 4)).extracting(Note::what)
+                    .containsExactly("start", "term", "end", "start");
+            assertThat(replica.cancel(true)).isTrue();
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void noProcessOfACommandOutlivesASynodctlThatIsKilled() throws Exception {
+        Process replica = Run.inOwnProcess(line(socket("agent"), "killed --shards 2", """
+                trap '' TERM
+                setsid sh -c "echo child 0 0 0 none \\$\\$ >>$LOG; exec sleep 600" &
+                note start; exec env -i sleep 600"""));
+        try {
+            List<Note> starts = awaitNotes("killed", 4);
+
+            replica.destroyForcibly();
+
             await().atMost(PATIENCE).until(() -> starts.stream().noneMatch(Note::runs));
         } finally {
             replica.destroyForcibly();

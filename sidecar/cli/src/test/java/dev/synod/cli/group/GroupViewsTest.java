@@ -36,7 +36,7 @@ final class GroupViewsTest {
                 3        new      0      -    -            -
 
                 STATE        SHARDS  REASON
-                unclaimed    8       no owner, although a replica has room; if this lasts, read its log
+                unclaimed    8       no owner, although a replica should take it; if this lasts, read its log
                 failing      3       the work has failed, and has not run for a minute since
                 stuck        7       the work ignores the signal for a move; end it, or restart its pod
                 moving       6       the next owner waits until the work has ended
@@ -47,7 +47,8 @@ final class GroupViewsTest {
 
                 web-0: the work of shard 7 was asked to end, but continues
                 web-1: shard 3 recently failed here; the last error: shard 3: no paper
-                3: it wants 16 shards, and gets none while 12 are in force; the number of most replicas counts
+                3: it wants 16 shards, and gets none while 12 are in force;
+                   the number that most ready replicas ask for counts
                 """);
     }
 }
