@@ -343,6 +343,16 @@ groups:
         annotations:
           summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards whose work keeps failing."
           runbook_url: docs/operate/alerts.md#synodshardfailing
+      # Two nodes that fail in a row are shown for about 35 s. The range covers the moves between replicas.
+      - alert: SynodShardCrashing
+        expr: |-
+          min by (namespace, synod_dev_cluster, group_namespace, group_name) (
+            last_over_time(synod_group_crashing_shard[1m]))
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.group_name }}Shard {{ $value }} of the group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A shard{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} ends each process that runs it."
+          runbook_url: docs/operate/alerts.md#synodshardcrashing
       - alert: SynodShardStuck
         expr: |-
           max by (namespace, synod_dev_cluster, group_namespace, group_name) (

@@ -285,6 +285,12 @@ SynodShardFailing:
   silent:
     # One failure.
     - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1 1 stale']
+SynodShardCrashing:
+  fires:
+    - ['synod_group_crashing_shard{MEMBER, group_name="orders"} 0']
+  silent:
+    # Two nodes have failed in a row.
+    - ['synod_group_crashing_shard{MEMBER, group_name="orders"} 5 5 stale']
 SynodShardStuck:
   fires:
     - ['synod_group_shards{MEMBER, group_name="orders", state="stuck"} 1']
