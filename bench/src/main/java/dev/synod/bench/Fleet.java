@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
@@ -78,6 +79,11 @@ final class Fleet implements AutoCloseable {
     boolean isEven() {
         var shares = shares().stream().mapToInt(Integer::intValue).summaryStatistics();
         return shares.getSum() == shards.size() && shares.getMax() - shares.getMin() <= 1;
+    }
+
+    /** The greatest number of shards that run in one process. */
+    int largestShare() {
+        return Collections.max(shares());
     }
 
     private List<Integer> shares() {

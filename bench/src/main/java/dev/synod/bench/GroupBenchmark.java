@@ -8,6 +8,7 @@ import dev.synod.launcher.Await;
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.SidecarProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +31,13 @@ public final class GroupBenchmark {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /** The default TTL and a margin: a session that a fault has damaged ends within this time. */
     private static final Duration AFTERMATH = Duration.ofSeconds(12);
+    /** The shards of a replica that dies sooner after another one would pause, as suspects. */
+    private static final Duration BETWEEN_KILLS = Duration.ofSeconds(30);
+    private static final Duration OUTAGE = Duration.ofSeconds(10);
     private static final Duration IDLE = Duration.ofSeconds(10);
     private static final Duration LOOK = Duration.ofMillis(250);
     /** Estimates for the progress. */
-    private static final double RUN_SECONDS = 320;
+    private static final double RUN_SECONDS = 520;
     private static final double REPLACEMENT_SECONDS = 3.5;
 
     private record Size(int shards, int replicas, int rollouts) {
@@ -104,6 +108,7 @@ public final class GroupBenchmark {
             try (Fleet group = fleet(size.name(), size.shards(), agents)) {
                 measure(size, group);
             }
+            joinAfterOutage(size);
         }
         holdAll(SIZES.getLast().shards());
         progress.end();
@@ -188,8 +193,8 @@ public final class GroupBenchmark {
         try (var election = new Replicas(candidate, 1, agents.subList(0, Replicas.COUNT), log)) {
             election.awaitLeader();
             for (int i = 0; i < KILLS; i++) {
-                begin(size, "a replica is killed", 13);
-                Thread.sleep(PAUSE);
+                begin(size, "a replica is killed", i == 0 ? 13 : 42);
+                Thread.sleep(i == 0 ? PAUSE : BETWEEN_KILLS);
                 long starts = group.starts();
                 long began = Replicas.nowMicros();
                 int orphans = group.killOldest();
@@ -208,6 +213,29 @@ public final class GroupBenchmark {
         report.setMedian(Row.KILL, ofReplicas);
         report.setMedian(Row.ELECTION, ofLeaders);
         report.setRatio(Row.AGAINST_ELECTION, Row.KILL, Row.ELECTION);
+    }
+
+    /** A new replica joins just as the database of the blocks returns, as with an autoscaler. */
+    private void joinAfterOutage(Size size) throws IOException, InterruptedException {
+        begin(size, "an outage of a database", 42);
+        Path outage = log.resolveSibling("outage");
+        try (Fleet group = fleet(size.name() + "-outage", size.shards(), agents, "-outage=" + outage)) {
+            group.add(size.replicas());
+            Await.until("even shares; see " + log, LOOK, group::isEven);
+            Files.createFile(outage);
+            Thread.sleep(OUTAGE);
+            Files.delete(outage);
+            group.add(1);
+            group.awaitOwners();
+            long began = System.nanoTime();
+            int[] largest = {0};
+            Await.until("even shares; see " + log, LOOK, () -> {
+                largest[0] = Math.max(largest[0], group.largestShare());
+                return group.isEven();
+            });
+            report.set(Row.OUTAGE_EVEN, (System.nanoTime() - began) / 1e9);
+            report.set(Row.OUTAGE_SHARE, (double) largest[0] * group.size() / size.shards());
+        }
     }
 
     private void killLeadingMember() throws IOException, InterruptedException {

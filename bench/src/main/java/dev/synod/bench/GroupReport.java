@@ -25,6 +25,9 @@ final class GroupReport {
         KILL("a replica is killed, until all its shards run again: median, ms", "%,.0f", NO_GOAL),
         ELECTION("the leader of an election is killed, until the next works: median, ms", "%,.0f", NO_GOAL),
         AGAINST_ELECTION("the replica against the leader", "%.2f×", 2),
+        OUTAGE_SHARE("all blocks fail for 10 s, and a replica joins: the largest share against an even one",
+                "%.2f×", 2),
+        OUTAGE_EVEN("from when all shards run again until the shares are even, s", "%,.1f", 30),
         IDLE_WRITES("writes of an idle group", "%,.0f", 0),
         OVERLAPS("blocks that started before the previous one had ended", "%,.0f", 0),
         /** The goal is the default of {@code synod.dev/agent-memory-limit}. */
