@@ -8,6 +8,7 @@ kind: Deployment
 metadata: {name: orders}
 spec:
   replicas: 2
+  minReadySeconds: 5 # a new pod inherits the shards of an old one
   selector: {matchLabels: {app: orders}}
   template:
     metadata:
@@ -18,4 +19,6 @@ spec:
           image: synod/sidecar:0.9.0-SNAPSHOT
           command: [synodctl, group, run, orders, --shards, "4", --]
           args: [synodctl, kv, watch, orders/, --prefix]
+          # A version whose work fails stops its rollout.
+          readinessProbe: {httpGet: {path: /healthz/work, port: 7403}, periodSeconds: 2}
           resources: {requests: {cpu: 100m}}

@@ -166,7 +166,7 @@ final class OutageScenario extends InstalledScenario {
 
         awaitSuccess(
                 "kubectl get pod %s -o jsonpath={.metadata.annotations} | grep not-ready".formatted(leader));
-        assertThat(leader()).isNotEqualTo(leader);
+        awaitSuccess("kubectl get pods -l synod.dev/leader -o name | grep -v " + leader);
         assertThat(server.isAlive()).isTrue();
     }
 
