@@ -307,7 +307,7 @@ func main() {
 		case "job":
 			go job(c, id, words[3])
 		case "group":
-			go consume(c, id, append(words[3:], "0", "0", "100", "works"))
+			go consume(c, id, append(words[3:len(words)-1], "0", "0", "100", "works"))
 		case "route":
 			go route(c.Group(words[3], synod.Shards(number(words[4]))), id, words[5])
 		case "crowd":

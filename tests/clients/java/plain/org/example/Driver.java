@@ -351,9 +351,10 @@ public final class Driver {
 
     /** For a bad name, Java's usual error is IllegalArgumentException. */
     private void failed(Throwable failure) {
+        String ofBadArgument = words[0].equals("group") ? "ARGUMENT_INVALID" : "NAME_INVALID";
         String reason = failure instanceof CoordinationException known
                 ? known.reason().name().replace("ERROR_REASON_", "")
-                : failure instanceof IllegalArgumentException ? "NAME_INVALID" : "";
+                : failure instanceof IllegalArgumentException ? ofBadArgument : "";
         failed(failure instanceof LockTimeoutException ? "timeout" : reason.isEmpty() ? "other" : "error",
                 reason, String.valueOf(failure.getMessage()),
                 failure instanceof CoordinationException known && known.maybeApplied());
