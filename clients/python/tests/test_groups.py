@@ -90,6 +90,8 @@ def test_one_replica_holds_all_shards_and_hands_them_over(connect):
     assert not consumer.ended
     consumer.client.close()
     until(lambda: len(consumer.ended) == 1024)
+    # A block that has exceeded the TTL logs its loss, which the next test must not see.
+    until(lambda: not any(thread.name.startswith("synod-shard-") for thread in threading.enumerate()))
 
 
 @everywhere
