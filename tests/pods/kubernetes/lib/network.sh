@@ -57,7 +57,8 @@ raise_network() {
         iptables -w -N SYNOD-E2E
         iptables -w -A SYNOD-E2E -i lo -j RETURN
         iptables -w -A SYNOD-E2E -s "$network" ! -d "$network" -j REJECT
-        iptables -w -A SYNOD-E2E -i synod+ -j RETURN # the bridge, and the links to added nodes
+        # From the bridge, and the links to added nodes. Docker makes the machine drop all that no rule accepts.
+        iptables -w -A SYNOD-E2E -i synod+ -d "$network" -j ACCEPT
         iptables -w -A SYNOD-E2E -d "$network" -j DROP
     fi
     for chain in FORWARD INPUT; do
