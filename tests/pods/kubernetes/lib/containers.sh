@@ -35,8 +35,10 @@ cgroup_hierarchies() {
 
 # In version 2, a cgroup has only the controllers that its parent passes on.
 delegate_controllers() {
-    local root=/sys/fs/cgroup name missing=()
-    for name in cpuset cpu io memory pids; do
+    local root=/sys/fs/cgroup name missing=() wanted=(cpuset cpu io memory pids)
+    # kubelet also demands this one if the kernel has it, but systemd does not pass it on.
+    [[ " $(<$root/cgroup.controllers) " != *" hugetlb "* ]] || wanted+=(hugetlb)
+    for name in "${wanted[@]}"; do
         [[ " $(<$root/cgroup.subtree_control) " == *" $name "* ]] || missing+=("+$name")
     done
     ((${#missing[@]})) || return 0
