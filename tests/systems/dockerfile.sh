@@ -108,8 +108,8 @@ writes_a_release() {
 
 # Runs the function $1 in a network namespace, which is then the host of its containers.
 on_own_host() {
-    sed /^netns/d "$CONTAINERS_CONF" >"$work/bridge.conf"
-    CONTAINERS_CONF=$work/bridge.conf timeout 10m unshare --net bash -ec \
+    sed /^netns/d "$work/containers.conf" >"$work/bridge.conf"
+    env "$settings_variable=$work/bridge.conf" timeout 10m unshare --net bash -ec \
         "$(declare -p work source name compose_program; declare -f "$1"); ip link set lo up; $1"
 }
 
