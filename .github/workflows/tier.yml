@@ -30,22 +30,78 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache: false
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - name: Allow user namespaces, in which tests mount small disks
-        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - name: Load the module that a Kubernetes node needs
-        run: sudo modprobe br_netfilter
+      - name: Prepare the machine
+        run: |
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # tests mount small disks in user namespaces
+          sudo modprobe br_netfilter # for the Kubernetes node
+          chmod o+x ~ # some tests run the checkout as another user
+      - name: Make room for the long tiers
+        if: inputs.full
+        run: |
+          # A runner promises only 14 GB.
+          sudo rm -rf /usr/local/lib/android /usr/local/.ghcup /usr/share/{dotnet,swift} /opt/hostedtoolcache/CodeQL
+          df -h /
+          # The package of MariaDB replaces MySQL, and cannot read its data.
+          sudo apt-get purge --yes 'mysql-server*' 'mysql-client*'
+          sudo rm -rf /var/lib/mysql
+          # The Docker that the tier systems starts would otherwise use this containerd.
+          sudo systemctl stop docker.socket docker containerd
+
+      # A cache is never changed. So only one tier saves each, and it is one that fills the cache.
+      - id: maven
+        uses: actions/cache/restore@v5
+        with:
+          path: ~/caches/maven
+          key: maven-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-
+      - id: programs
+        uses: actions/cache/restore@v5
+        with:
+          path: ~/caches/programs
+          key: >-
+            programs-${{ startsWith(inputs.tier, 'newest-') && 'newest' || 'usual' }}-${{
+            hashFiles('tests/pods/kubernetes/programs/**', 'tests/pods/kubernetes/lib/build.sh') }}
+      - name: Give the caches to root
+        run: |
+          mkdir -p ~/caches/{maven,programs}
+          sudo chown -R root: ~/caches
+          sudo mount --mkdir --bind ~/caches/maven /root/.m2/repository
+          sudo mount --mkdir --bind ~/caches/programs /root/.cache/synod-e2e
+
       - name: Run the tier as root
         env:
           TIER: ${{ inputs.tier }}
           FULL: ${{ inputs.full && '--full' || '' }}
-        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${FULL:+"$FULL"} "$TIER"
+        run: sudo --set-home env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${FULL:+"$FULL"} "$TIER"
+
+      - name: Take the caches back
+        run: sudo chown -R "$USER:" ~/caches
+      - if: inputs.tier == 'build' && steps.maven.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v5
+        with:
+          path: ~/caches/maven
+          key: ${{ steps.maven.outputs.cache-primary-key }}
+      - if: endsWith(inputs.tier, 'pods') && steps.programs.outputs.cache-hit != 'true'
+        uses: actions/cache/save@v5
+        with:
+          path: ~/caches/programs
+          key: ${{ steps.programs.outputs.cache-primary-key }}
+
+      # The logs belong to root, and an artifact refuses some names of files.
+      - name: Pack the logs
+        if: failure()
+        run: >-
+          sudo tar --ignore-failed-read -czf "$RUNNER_TEMP/logs.tar.gz"
+          target/test tests/clients/target/logs tests/pods/target/e2e /var/tmp/synod-e2e/logs
       - uses: actions/upload-artifact@v7
         if: failure()
         with:
-          name: logs-${{ inputs.tier }}${{ inputs.full && '-full' || '' }}
-          path: |
-            target/test
-            tests/pods/target/e2e
+          name: logs-${{ inputs.tier }}${{ inputs.full && '-full' || '' }}-${{ github.run_attempt }}
+          path: ${{ runner.temp }}/logs.tar.gz
