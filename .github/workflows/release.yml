@@ -19,6 +19,7 @@ jobs:
 
   build:
     strategy:
+      fail-fast: false
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
@@ -51,7 +52,8 @@ jobs:
             "${lock[@]}" <release/examples/minimal.yaml
       - uses: actions/upload-artifact@v7
         with:
-          name: ${{ matrix.runner }}
+          name: build-${{ matrix.runner }}
+          overwrite: true
           path: ${{ runner.temp }}/release
           include-hidden-files: true
 
@@ -69,6 +71,7 @@ jobs:
           persist-credentials: false
       - uses: actions/download-artifact@v8
         with:
+          pattern: build-* # a tier that failed before it was repeated has left its logs
           path: ${{ runner.temp }}/builds
       - uses: actions/setup-go@v6
         with:
