@@ -203,6 +203,18 @@ refuses_a_wrong_password() {
     COSIGN_PASSWORD=wrong refuses 'cosign cannot open' publish team --from "$release" --key "$work/cosign.key"
 }
 
+creates_a_hidden_repository() {
+    cat >"$work/denied-crane" <<SH
+#!/bin/bash
+set -o pipefail
+{ "$crane" "\$@" 2>&1 >&3 | sed -E 's/(MANIFEST|NAME)_UNKNOWN/DENIED/' >&2; } 3>&1
+SH
+    chmod +x "$work/denied-crane"
+    refuses DENIED "$work/denied-crane" manifest "$first/hidden/synod:$version"
+    SYNOD_CRANE=$work/denied-crane publish hidden --from "$release"
+    "$crane" digest "$first/hidden/synod:$version"
+}
+
 copies() {
     local repository
     for repository in synod/operator synod/sidecar synod; do
@@ -235,6 +247,7 @@ check_publication() {
     it "actionlint accepts the workflows" "$actionlint" "$tree"/.github/workflows/*.yml
     it "an interrupted publication leaves no chart without its images, and can be repeated" survives_interruptions
     it "a wrong password of the registry or of the key is reported" refuses_a_wrong_password
+    it "a registry may deny access to a repository until it exists" creates_a_hidden_repository
     it "the folders of two architectures are published as one index" has_both_architectures
     it "the images and the chart are signed, and the list of components is attached" is_signed "$first/team"
     it "the checksums of the published folder are signed" has_signed_checksums

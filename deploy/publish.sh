@@ -25,8 +25,9 @@ manifest_of() {
     { error=$("$crane" manifest "$registry/$1" 2>&1 >&3) || status=$?; } 3>&1
     ((status != 0)) || return 0
     case $error in
-        *MANIFEST_UNKNOWN* | *NAME_UNKNOWN* | *NOT_FOUND*) ;;
-        *UNAUTHORIZED* | *DENIED*)
+        # Some registries answer DENIED for a repository that the first push creates. If it exists, the push fails too.
+        *MANIFEST_UNKNOWN* | *NAME_UNKNOWN* | *NOT_FOUND* | *DENIED*) ;;
+        *UNAUTHORIZED*)
             fail "${registry%%/*} refuses the login; log in with crane auth login, and check that you may use
 this repository: $registry/${1%:*}. Some registries need you to create it first.
 $error"
