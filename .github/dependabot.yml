@@ -15,7 +15,7 @@ updates:
     groups:
       npm: {update-types: [minor, patch]}
   - package-ecosystem: pip
-    directories: [/clients/python, /clients/python/conformance, /tests/servers]
+    directories: [/clients/python, /clients/python/conformance, /deploy, /deploy/rehearsal, /tests/servers]
     schedule: {interval: monthly}
     groups:
       pip: {update-types: [minor, patch]}

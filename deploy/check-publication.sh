@@ -47,13 +47,6 @@ publish() {
 
 publish_both() { publish team --from "$release" --from "$work/foreign" --key "$work/cosign.key"; }
 
-# refuses TEXT COMMAND...: the command fails, and its output contains the text.
-refuses() {
-    if "${@:2}" >"$work/refused" 2>&1; then echo "'${*:2}' did not fail" && return 1; fi
-    cat "$work/refused"
-    grep -qF "$1" "$work/refused"
-}
-
 # variant FOLDER ARCHITECTURE FILTER: copies the release, and changes the configuration of its images with jq.
 variant() {
     local tar

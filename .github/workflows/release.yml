@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v0.9.0. docs/internals/release.md describes the settings of the repository.
+# Publishes a release for a tag such as v0.9.0. docs/internals/first-release.md lists the settings that it needs.
 name: release
 
 on:
@@ -26,7 +26,9 @@ jobs:
     timeout-minutes: 45
     steps:
       - if: vars.REGISTRY_HOST == ''
-        run: echo "::error::Set the variable REGISTRY_HOST of this repository; see docs/internals/release.md" && exit 1
+        run: |
+          echo "::error::Set the variable REGISTRY_HOST of this repository; see docs/internals/first-release.md"
+          exit 1
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
@@ -40,7 +42,9 @@ jobs:
       - run: .ci/install
       - name: Update the packages that are copied into the images
         run: sudo apt-get update && sudo apt-get install --yes ca-certificates libc6 libgcc-s1
-      - run: deploy/release --version "${GITHUB_REF_NAME#v}" --into "$RUNNER_TEMP/release"
+      - run: >-
+          deploy/release --version "${GITHUB_REF_NAME#v}" --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
+          --into "$RUNNER_TEMP/release"
       - name: Take a lock with the folder and with the image of this release
         working-directory: ${{ runner.temp }}
         run: |
@@ -109,3 +113,86 @@ jobs:
           find "$name-all.tar.gz" "$name" "$name"/{python,node} -maxdepth 1 -type f ! -name '*.md' \
             -exec gh release upload --clobber "$GITHUB_REF_NAME" {} +
           gh release edit "$GITHUB_REF_NAME" --draft=false
+
+  # Each client has a job of its own, which gets only the rights that it needs, and can be repeated alone.
+  java:
+    needs: publish
+    if: vars.PUBLISH_JAVA == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 100
+    environment: release
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: build-ubuntu-24.04
+          path: ${{ runner.temp }}/release
+      - run: deploy/publish-client java "$RUNNER_TEMP/release"
+        env:
+          MAVEN_CENTRAL_USERNAME: ${{ secrets.MAVEN_CENTRAL_USERNAME }}
+          MAVEN_CENTRAL_PASSWORD: ${{ secrets.MAVEN_CENTRAL_PASSWORD }}
+          MAVEN_GPG_KEY: ${{ secrets.MAVEN_GPG_KEY }}
+          MAVEN_GPG_PASSPHRASE: ${{ secrets.MAVEN_GPG_PASSPHRASE }}
+
+  python:
+    needs: publish
+    if: vars.PUBLISH_PYTHON == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    permissions:
+      contents: read
+      id-token: write # for trusted publishing
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: build-ubuntu-24.04
+          path: ${{ runner.temp }}/release
+      - run: deploy/publish-client python "$RUNNER_TEMP/release"
+
+  node:
+    needs: publish
+    if: vars.PUBLISH_NODE == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    permissions:
+      contents: read
+      id-token: write # for trusted publishing
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          name: build-ubuntu-24.04
+          path: ${{ runner.temp }}/release
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "24" # trusted publishing needs npm 11.5.1
+          package-manager-cache: false
+      - run: deploy/publish-client node "$RUNNER_TEMP/release"
+        env:
+          NPM_CONFIG_PROVENANCE: "true"
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }} # only for the first version
+
+  go:
+    needs: publish
+    if: vars.PUBLISH_GO == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    environment: release
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/download-artifact@v8
+        with:
+          name: build-ubuntu-24.04
+          path: ${{ runner.temp }}/release
+      - run: deploy/publish-client go "$RUNNER_TEMP/release"

@@ -25,6 +25,13 @@ it() {
     fi
 }
 
+# refuses TEXT COMMAND...: the command fails, and its output contains the text.
+refuses() {
+    if "${@:2}" >"$work/refused" 2>&1; then echo "'${*:2}' did not fail" && return 1; fi
+    cat "$work/refused"
+    grep -qF "$1" "$work/refused"
+}
+
 # Prints the last line, and exits.
 tell_sum() {
     echo
