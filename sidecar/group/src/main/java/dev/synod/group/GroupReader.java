@@ -12,6 +12,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Builds the view of a group from the keys and locks in the state of a member. */
@@ -66,12 +67,13 @@ public final class GroupReader {
     private void readRecords() {
         String prefix = GroupNames.stored(group, GroupNames.REPLICA);
         KeyRange keys = GroupNames.numbered(group, GroupNames.REPLICA);
-        for (KeyValue value : state.firstValues(keys, RECORDS_MAX, GroupNames.RECORD_BYTES_MAX)) {
+        for (KeyValue value : state.firstValues(keys, isPartAfter(prefix), RECORDS_MAX,
+                GroupNames.RECORD_BYTES_MAX)) {
             String id = value.key().substring(prefix.length());
             ReplicaRecord record = ReplicaRecord.decode(value.value());
             // A key that no session deletes would be a replica that gets shards, but never takes them.
             boolean isBound = id.startsWith(Replica.id(value.session(), "")) && value.session() != 0;
-            if (record != null && isBound && !id.contains("/")) {
+            if (record != null && isBound) {
                 found.put(id + ' ' + record.settings().shardCount(),
                         newReplica(id, value.session(), value.createRevision(), record));
             }
@@ -80,12 +82,20 @@ public final class GroupReader {
 
     private void readLocks(String kind) {
         String prefix = GroupNames.stored(group, kind);
-        for (String name : state.locks(GroupNames.numbered(group, kind), LOCKS_MAX)) {
-            GroupLock lock = name.indexOf('/', prefix.length()) < 0 ? GroupLock.parse(name) : null;
+        for (String name : state.locks(GroupNames.numbered(group, kind), isPartAfter(prefix), LOCKS_MAX)) {
+            GroupLock lock = GroupLock.parse(name);
             if (lock != null) {
                 add(lock, state.lock(name));
             }
         }
+    }
+
+    /**
+     * A name with a further slash belongs to another group, for which other clients may have the rights. It
+     * must not count against the limits, or these clients could hide this group.
+     */
+    private static Predicate<String> isPartAfter(String prefix) {
+        return name -> name.indexOf('/', prefix.length()) < 0;
     }
 
     private void add(GroupLock lock, LockView claims) {

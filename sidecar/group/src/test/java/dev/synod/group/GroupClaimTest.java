@@ -12,6 +12,7 @@ import dev.synod.group.ReplicaDetails.Obstacle;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
+import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import java.util.ArrayList;
@@ -52,6 +53,24 @@ final class GroupClaimTest {
 
         assertThat(fleet.shares()).containsExactlyInAnyOrder(22, 21, 21);
         assertThat(fleet.starts).hasSize(64).allMatch(start -> start.atSeconds() < 3.5);
+    }
+
+    @Test
+    void theLocksAndKeysOfAnotherPrefixCannotHideAGroup() {
+        Pod pod = fleet.settled(1, 4).getFirst();
+        String prefix = "default/_synod-group/orders/";
+
+        for (int i = 0; i < 2_100; i++) {
+            for (String part : List.of("shard-0/", "count-0/")) {
+                fleet.apply(new Command.AcquireLock(Request.unremembered(pod.session), prefix + part + i,
+                        "other", LockMode.EXCLUSIVE, 1, false));
+            }
+            fleet.apply(Command.Commit.of(Request.NONE,
+                    new Operation.Put(prefix + "replica-0/" + i, Bytes.EMPTY)));
+        }
+
+        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas()).singleElement()
+                .matches(replica -> replica.hasRecord() && replica.held().cardinality() == 4);
     }
 
     @Test

@@ -48,7 +48,7 @@ final class JobSteps {
 
     private static List<KeyValue> record(String key, Values values) {
         return key.startsWith(PREFIX, key.indexOf('/'))
-                ? values.first(KeyRange.of(key), 1, RECORD_BYTES_MAX)
+                ? values.first(KeyRange.of(key), _ -> true, 1, RECORD_BYTES_MAX)
                 : List.of();
     }
 

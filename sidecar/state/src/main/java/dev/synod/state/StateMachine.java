@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -357,7 +358,12 @@ public final class StateMachine {
 
     /** Names in {@code range} of locks in use, at most {@code limit}. */
     public List<String> locks(KeyRange range, int limit) {
-        return namesIn(locks.byName(), range, limit);
+        return locks(range, _ -> true, limit);
+    }
+
+    /** The same, but names that are not wanted do not count. */
+    public List<String> locks(KeyRange range, Predicate<String> wanted, int limit) {
+        return namesIn(locks.byName(), range, wanted, limit);
     }
 
     /** Whether a claimant holds a lock or waits for it. */
@@ -385,16 +391,19 @@ public final class StateMachine {
 
     /** Names in {@code range} of elections with candidates, at most {@code limit}. */
     public List<String> elections(KeyRange range, int limit) {
-        return namesIn(elections.byName(), range, limit);
+        return namesIn(elections.byName(), range, _ -> true, limit);
     }
 
-    private static List<String> namesIn(NavigableMap<String, ?> map, KeyRange range, int limit) {
+    private static List<String> namesIn(NavigableMap<String, ?> map, KeyRange range, Predicate<String> wanted,
+            int limit) {
         List<String> names = new ArrayList<>();
         for (String name : map.navigableKeySet().tailSet(range.from(), true)) {
             if (names.size() >= limit || !range.contains(name)) {
                 break;
             }
-            names.add(name);
+            if (wanted.test(name)) {
+                names.add(name);
+            }
         }
         return names;
     }
@@ -425,7 +434,13 @@ public final class StateMachine {
      * of the range, or on large values: one with more than {@code valueBytesMax} bytes is returned as empty.
      */
     public List<KeyValue> firstValues(KeyRange range, int limit, int valueBytesMax) {
-        return values.first(range, limit, valueBytesMax);
+        return firstValues(range, _ -> true, limit, valueBytesMax);
+    }
+
+    /** The same, but keys that are not wanted do not count. */
+    public List<KeyValue> firstValues(KeyRange range, Predicate<String> wanted, int limit,
+            int valueBytesMax) {
+        return values.first(range, wanted, limit, valueBytesMax);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.synod.state.pages.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,16 +182,18 @@ final class Values {
     }
 
     /** See {@link StateMachine#firstValues}. */
-    List<KeyValue> first(KeyRange range, int limit, int valueBytesMax) {
+    List<KeyValue> first(KeyRange range, Predicate<String> wanted, int limit, int valueBytesMax) {
         List<KeyValue> found = new ArrayList<>();
         Key end = new Key(range.end());
         Cursor cursor = versions.from(new Key(range.from()));
         while (found.size() < limit
                 && (cursor = versions.firstVisible(cursor, end, ledger.revision())) != null) {
             Version version = Version.at(cursor);
-            found.add(version.valueBytes() > valueBytesMax
-                    ? version.with(Bytes.EMPTY)
-                    : withValue(version, cursor));
+            if (wanted.test(version.key().text())) {
+                found.add(version.valueBytes() > valueBytesMax
+                        ? version.with(Bytes.EMPTY)
+                        : withValue(version, cursor));
+            }
             cursor.next();
         }
         return found;
