@@ -448,8 +448,8 @@ public final class StateMachine {
      *
      * @param range the range of keys
      * @param from the first revision, which may be in the future
-     * @param eventsEnough the number of events after which the result ends; it also ends after 1 MiB. It may
-     *     be exceeded, because a revision is never divided
+     * @param eventsEnough the number of events after which the result ends; it also ends after 1 MiB, or
+     *     after 4,096 changes of any keys. It may be exceeded, because a revision is never divided
      * @return {@link Replay.Changes}, or {@link Reply.Refused} with {@link Refusal#REVISION_COMPACTED}
      */
     public Replay replay(KeyRange range, long from, int eventsEnough) {

@@ -23,6 +23,9 @@ final class Values {
      */
     private static final long REPLAY_BYTES_ENOUGH = 1 << 20;
 
+    /** A replay also ends after this many changes of any keys, because its range may have none of them. */
+    private static final int REPLAY_CHANGES_ENOUGH = 4_096;
+
     /** Readers share the copies of values from this size on. */
     private static final int SHARED_BYTES_MIN = 1_024;
 
@@ -160,25 +163,21 @@ final class Values {
     /** The keys in a range at {@code revision}, up to the limit of the request and {@code bytesMax}. */
     Outcome.Found range(Operation.Range wanted, long revision, long bytesMax) {
         List<KeyValue> found = new ArrayList<>();
-        int count = 0;
         long bytes = 0;
-        boolean full = false;
         Key end = new Key(wanted.range().end());
         Cursor cursor = versions.from(new Key(wanted.range().from()));
         while ((cursor = versions.firstVisible(cursor, end, revision)) != null) {
-            count++;
-            if (!full) {
-                Version version = Version.at(cursor);
-                bytes += KEY_VALUE_BYTES + version.key().length();
-                bytes += wanted.keysOnly() ? 0 : version.valueBytes();
-                full = wanted.limit() != 0 && found.size() == wanted.limit() || bytes > bytesMax;
-                if (!full) {
-                    found.add(wanted.keysOnly() ? version.with(Bytes.EMPTY) : withValue(version, cursor));
-                }
+            Version version = Version.at(cursor);
+            bytes += KEY_VALUE_BYTES + version.key().length();
+            bytes += wanted.keysOnly() ? 0 : version.valueBytes();
+            if (wanted.limit() != 0 && found.size() == wanted.limit() || bytes > bytesMax) {
+                int count = found.size() + versions.count(cursor, end, revision);
+                return new Outcome.Found(List.copyOf(found), count, true);
             }
+            found.add(wanted.keysOnly() ? version.with(Bytes.EMPTY) : withValue(version, cursor));
             cursor.next();
         }
-        return new Outcome.Found(List.copyOf(found), count, found.size() < count);
+        return new Outcome.Found(List.copyOf(found), found.size(), false);
     }
 
     /** See {@link StateMachine#firstValues}. */
@@ -229,12 +228,15 @@ final class Values {
         var events = new EventList();
         long bytes = 0;
         long revision = 0;
+        int read = 0;
         for (Cursor change = versions.changesFrom(from); change.exists(); change.next()) {
             long next = KeyIndex.numberAt(change);
-            if (next != revision && (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH)) {
+            if (next != revision && (events.size() >= eventsEnough || bytes >= REPLAY_BYTES_ENOUGH
+                    || read >= REPLAY_CHANGES_ENOUGH)) {
                 return new Replay.Changes(events, next);
             }
             revision = next;
+            read++;
             Key key = KeyIndex.keyAt(change);
             if (range.contains(key.text())) {
                 StateEvent.OfValue event = eventOf(key, revision);

@@ -25,7 +25,7 @@ import dev.synod.state.pages.Cursor;
 record Version(Key key, long modRevision, long endRevision, boolean deleted, long createRevision, long number,
         long session, int valueBytes) {
     /** The end of a version that has not ended. */
-    static final long CURRENT = Long.MAX_VALUE;
+    static final long CURRENT = Cursor.NEVER;
 
     /** The size of a version in a snapshot, without its key and value. */
     private static final int FORM_BYTES = 40;
@@ -49,6 +49,11 @@ record Version(Key key, long modRevision, long endRevision, boolean deleted, lon
     /** The revision of the version that begins at {@code from}. */
     static long modRevisionAt(byte[] array, int from) {
         return LittleEndian.getLong(array, Key.endOf(array, from));
+    }
+
+    /** The end of the version at the cursor. */
+    static long endRevisionAt(Cursor cursor) {
+        return LittleEndian.getLong(cursor.array(), Key.endOf(cursor.array(), cursor.from()) + Long.BYTES);
     }
 
     /** Whether the version at the cursor was the current one at {@code revision}. */

@@ -128,6 +128,12 @@ final class Versions {
         return null;
     }
 
+    /** The number of keys at {@code revision} from the cursor, which is moved, until {@code end}. */
+    int count(Cursor start, Key end, long revision) {
+        return start.countAlive(end.length() == 0 ? pages.end() : from(end), revision,
+                version -> Version.modRevisionAt(version.array(), version.from()), Version::endRevisionAt);
+    }
+
     // Changing.
 
     /**

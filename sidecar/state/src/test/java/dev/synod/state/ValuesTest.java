@@ -25,6 +25,39 @@ final class ValuesTest {
     }
 
     @Test
+    void aRangeOfManyPagesIsCountedAtEachRevisionAlsoAfterChanges() {
+        for (int i = 1_000; i < 4_000; i++) {
+            machine.put("k" + i, "");
+        }
+        long full = machine.state.revision();
+        assertThat(count("k", "l", 0)).isEqualTo(3_000);
+
+        machine.commit(new Operation.Delete(new KeyRange("k2000", "k2500")));
+        machine.put("k3000", "again");
+        machine.put("k3000a", "new");
+
+        assertThat(count("k", "l", 0)).isEqualTo(2_501);
+        assertThat(count("k1900", "k3900", 0)).isEqualTo(1_501);
+        assertThat(count("k", "", full)).isEqualTo(3_000);
+        assertThat(count("k", "", full - 1_000)).isEqualTo(2_000);
+    }
+
+    private int count(String from, String end, long revision) {
+        var first = new Operation.Range(new KeyRange(from, end), 1, true);
+        return ((Reply.Ranged) machine.state.range(first, revision)).found().count();
+    }
+
+    @Test
+    void aReplayOfOtherKeysEndsAfterAPartOfTheHistory() {
+        for (int i = 0; i < 5_000; i++) {
+            machine.put("other", "");
+        }
+
+        assertThat(machine.state.replay(KeyRange.of("k"), 2, 1))
+                .isEqualTo(new Replay.Changes(List.of(), 2 + 4_096));
+    }
+
+    @Test
     void readersOfALargeValueShareOneCopyOfEachVersion() {
         machine.put("k", "1".repeat(2_000));
         KeyValue first = get("k");

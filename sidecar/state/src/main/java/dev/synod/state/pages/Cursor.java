@@ -12,6 +12,15 @@ import org.jspecify.annotations.Nullable;
  * that is asked for an element where there is none.
  */
 public final class Cursor {
+    /** The end of an element that has not ended. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Reads a time from the element at a cursor. */
+    @FunctionalInterface
+    public interface Time {
+        long of(Cursor element);
+    }
+
     private final SortedPages elements;
     private long changes;
     private long position;
@@ -137,6 +146,39 @@ public final class Cursor {
         if (chain != null) {
             elements.chains.visit(chain, offset, count, writes, visitor);
         }
+    }
+
+    /**
+     * Moves forward to {@code end}, and counts the elements on the way that have begun at {@code time} and
+     * have not ended. A page remembers its count until it changes, so all calls must pass the same functions.
+     */
+    public int countAlive(Cursor end, long time, Time begins, Time ends) {
+        end.checkValid();
+        int count = 0;
+        while (exists() && position < end.position) {
+            Page current = page();
+            long stop = Math.min(Records.startOfNextPage(position), end.position);
+            boolean isWhole = Records.slotOf(position) == 0 && Records.slotOf(stop) == 0;
+            if (isWhole && current.aliveFrom <= time) {
+                count += current.alive;
+                moveTo(stop);
+                continue;
+            }
+            int alive = 0;
+            long lastChange = 0;
+            for (; position < stop; next()) {
+                long began = begins.of(this);
+                long ended = ends.of(this);
+                count += began <= time && time < ended ? 1 : 0;
+                alive += ended == NEVER ? 1 : 0;
+                lastChange = Math.max(lastChange, ended == NEVER ? began : ended);
+            }
+            if (isWhole) {
+                current.alive = alive;
+                current.aliveFrom = lastChange;
+            }
+        }
+        return count;
     }
 
     // Changing.

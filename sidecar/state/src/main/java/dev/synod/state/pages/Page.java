@@ -16,6 +16,10 @@ final class Page {
      * thread of the pool uses this field.
      */
     int references;
+    /** The elements that have not ended, for {@link Cursor#countAlive}; valid from {@link #aliveFrom} on. */
+    int alive;
+    /** The last time at which an element began or ended. Each change of the page resets it. */
+    long aliveFrom = Cursor.NEVER;
     private int count;
     private int recordBytes;
     /** A copy of the first entry of the table, which saves a search one cache miss for each page. */
@@ -86,6 +90,7 @@ final class Page {
     }
 
     void clear() {
+        aliveFrom = Cursor.NEVER;
         count = 0;
         recordBytes = 0;
     }

@@ -75,6 +75,10 @@ final class Records {
         return last ? position(indexOf(position) + 1, 0) : position + 1;
     }
 
+    static long startOfNextPage(long position) {
+        return position(indexOf(position) + 1, 0);
+    }
+
     long previous(long position) {
         if (position == 0 || slotOf(position) > 0) {
             return position - 1;
@@ -168,6 +172,7 @@ final class Records {
     private Page writable(int index) {
         Page page = pages.get(index);
         if (page.references == 1) {
+            page.aliveFrom = Cursor.NEVER;
             return page;
         }
         Page copy = pool.take();
