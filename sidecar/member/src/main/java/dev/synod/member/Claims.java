@@ -12,8 +12,10 @@ import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,7 +117,10 @@ final class Claims implements Part {
     private final Deadlines<Claim> deadlines = new Deadlines<>();
     /** Claims that wait for a withdrawal, which cannot end without a leader. */
     private final Deadlines<Claim> unsubmitted = new Deadlines<>();
-    private int unseen;
+    /** The claims in {@link Stage#UNSEEN} by id, and all claims by session: a step must not visit all. */
+    private final TreeMap<Long, Claim> unseen = new TreeMap<>();
+    private final TreeSet<Claim> bySession =
+            new TreeSet<>(Comparator.comparingLong(Claim::session).thenComparingLong(claim -> claim.id));
 
     Claims(MemberContext context, Proposals proposals, Attachments attachments) {
         this.context = context;
@@ -178,6 +183,7 @@ final class Claims implements Part {
             return false;
         }
         byId.put(claim.id, claim);
+        bySession.add(claim);
         byKey.computeIfAbsent(claim.key, key -> new Calls()).claims.add(claim);
         return true;
     }
@@ -232,9 +238,7 @@ final class Claims implements Part {
     }
 
     private void unseen(Claim claim, long index) {
-        if (claim.stage != Stage.UNSEEN) {
-            unseen++;
-        }
+        unseen.put(claim.id, claim);
         claim.stage = Stage.UNSEEN;
         claim.seenAt = index;
     }
@@ -243,12 +247,11 @@ final class Claims implements Part {
 
     /** Looks up the claims that were granted or queued by entries that are applied now. */
     void look() {
-        if (unseen == 0) {
+        if (unseen.isEmpty()) {
             return;
         }
-        for (Claim claim : List.copyOf(byId.values())) {
-            if (claim.stage == Stage.UNSEEN && claim.seenAt <= context.state().appliedIndex()) {
-                unseen--;
+        for (Claim claim : List.copyOf(unseen.values())) {
+            if (claim.seenAt <= context.state().appliedIndex() && unseen.remove(claim.id) != null) {
                 claim.stage = Stage.QUEUED;
                 compare(claim, context.state());
             }
@@ -402,18 +405,24 @@ final class Claims implements Part {
     /** A session is active again: grants that were held back are reported. */
     @Override
     public void sessionActive(long session) {
-        for (Claim claim : List.copyOf(byId.values())) {
-            if (claim.session() == session && claim.stage == Stage.GRANTED) {
+        for (Claim claim : claimsOf(session)) {
+            if (claim.stage == Stage.GRANTED) {
                 tellGrant(claim);
             }
         }
     }
 
+    private List<Claim> claimsOf(long session) {
+        var key = new Key(false, "", new Claimant(session, ""));
+        var first = new Claim(Long.MIN_VALUE, key, 0);
+        return List.copyOf(bySession.subSet(first, new Claim(Long.MAX_VALUE, key, 0)));
+    }
+
     /** An application that is now attached to another member repeats there the claims that it needs. */
     @Override
     public void sessionOver(long session, SessionStatus how, Cause cause) {
-        for (Claim claim : List.copyOf(byId.values())) {
-            if (claim.session() != session || claim.abandoned) {
+        for (Claim claim : claimsOf(session)) {
+            if (claim.abandoned) {
                 continue;
             }
             if (how == SessionStatus.MOVED) {
@@ -443,9 +452,8 @@ final class Claims implements Part {
         if (byId.remove(claim.id) == null) {
             return;
         }
-        if (claim.stage == Stage.UNSEEN) {
-            unseen--;
-        }
+        unseen.remove(claim.id);
+        bySession.remove(claim);
         if (claim.deadline != null) {
             deadlines.remove(claim.deadline);
         }
