@@ -88,6 +88,7 @@ public final class AgentNode implements Running {
             throws StartException {
         PeerSecurity security = settings.security();
         Metrics metrics = runtime.own(new Metrics(runtime.bulk()));
+        runtime.steps().bindTo(metrics.registry());
         AtomicBoolean draining = new AtomicBoolean();
         Agent agent = new Agent(settings.api(),
                 new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList()),

@@ -114,6 +114,7 @@ public final class Node implements Running {
         Dialer dialer =
                 runtime.own(new Dialer(runtime.name(), runtime.loops(), security::client, resolver));
         Metrics metrics = runtime.own(new Metrics(runtime.bulk()));
+        runtime.steps().bindTo(metrics.registry());
         PeerLinks links = new PeerLinks(loop, dialer, metrics.registry(),
                 settings.count(Setting.PEER_QUEUE_BYTES));
         LoopMeters meters = new LoopMeters(metrics.registry());

@@ -7,6 +7,7 @@ import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Polling;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.StepMeter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -29,6 +30,7 @@ final class NodeRuntime implements AutoCloseable {
     private static final int END_SECONDS = 2;
 
     private final String name;
+    private final StepMeter steps = new StepMeter();
     private final EventLoopGroup loops;
     private final EventLoop loop;
     private final EventLoopGroup probes;
@@ -38,7 +40,7 @@ final class NodeRuntime implements AutoCloseable {
 
     private NodeRuntime(String name, IoHandlerFactory handlers, Halt halt) {
         this.name = name;
-        this.loops = loops(name + "-loop", handlers);
+        this.loops = loops(name + "-loop", steps.measuring(handlers));
         this.loop = loops.next();
         this.probes = loops(name + "-probes", Sockets.NIO.handlers());
         this.halt = halt;
@@ -101,6 +103,11 @@ final class NodeRuntime implements AutoCloseable {
     /** A separate event loop for the port of the probes, which answers while the other one is busy. */
     EventLoopGroup probes() {
         return probes;
+    }
+
+    /** Measures {@link #loop}. */
+    StepMeter steps() {
+        return steps;
     }
 
     BulkThread bulk() {
