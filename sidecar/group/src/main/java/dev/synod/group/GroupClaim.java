@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One replica of a group. All methods run on the event loop of the session. Events only change fields, and
- * {@link #advance} then decides everything from these fields and the last view.
+ * {@link #advance} then decides everything from these fields and the last view, in the turn of its client.
  *
  * <ol>
  *   <li>It watches the group, and stores its record. It has joined when a view shows that record.
@@ -50,6 +50,9 @@ public final class GroupClaim {
     /** The events that arrived while another one was being handled. */
     private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
     private boolean isHandling;
+    /** Whether it has asked for a turn, and whether it may decide after the current events. */
+    private boolean awaitsTurn;
+    private boolean hasTurn;
     private boolean isStopped;
 
     /** Cancels the watch, or the wait for the next one. */
@@ -165,6 +168,7 @@ public final class GroupClaim {
             LockClaim claim = lock.isShared() ? countLock : shards.lockOf(lock.shard());
             if (claim != null) {
                 claim.noticeLoss(ofToken);
+                hasTurn = true; // the client must learn of the loss before the next pong
             }
         });
     }
@@ -205,7 +209,7 @@ public final class GroupClaim {
         try {
             while (!events.isEmpty() && !isStopped) {
                 events.remove().run();
-                if (events.isEmpty() && !isStopped) {
+                if (events.isEmpty() && !isStopped && hasTurn) {
                     advance();
                 }
             }
@@ -213,8 +217,23 @@ public final class GroupClaim {
             isHandling = false;
             events.clear();
         }
+        boolean hasDecided = hasTurn && !shards.hasMoreToDo();
+        hasTurn = false;
         if (isStopped) {
             stop(); // the owner may have ended the session while calls were being started
+        } else if (!hasDecided) {
+            askForTurn();
+        }
+    }
+
+    /** A decision visits all shards, so the grants and requests of a thousand shards must share a few. */
+    private void askForTurn() {
+        if (!awaitsTurn) {
+            awaitsTurn = true;
+            owner.inTurn(() -> handle(() -> {
+                awaitsTurn = false;
+                hasTurn = true;
+            }));
         }
     }
 

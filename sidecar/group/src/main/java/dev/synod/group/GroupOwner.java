@@ -38,6 +38,9 @@ public interface GroupOwner {
      */
     boolean reserve(int shards);
 
+    /** Runs {@code work} once, now or when other clients of the sidecar have had their turn. */
+    void inTurn(Runnable work);
+
     /** The standing of the pod. The owner calls {@link GroupClaim#pinged} to let the replica look at it. */
     PodStanding standing();
 

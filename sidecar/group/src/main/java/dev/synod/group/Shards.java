@@ -62,6 +62,9 @@ final class Shards {
     /** A few shards need not wait longer for each other than a move takes. */
     private static final int SIGNAL_TURNS_MIN = 64;
 
+    /** Each change is a call or a message. Further ones wait for the next turn. */
+    static final int CHANGES_PER_TURN = 64;
+
     private final GroupSettings settings;
     private final long finishNanos;
     private final GroupOwner owner;
@@ -71,6 +74,7 @@ final class Shards {
     private final Alarm alarm;
     private final TreeMap<Integer, Shard> shards = new TreeMap<>();
     private final BitSet stuck = new BitSet();
+    private int changes;
     private boolean hasReturned;
     private long nextSignalNanos;
     private int signalTurns = SIGNAL_TURNS_MIN;
@@ -134,10 +138,14 @@ final class Shards {
      */
     boolean request(BitSet wanted) {
         for (int number = wanted.nextSetBit(0); number >= 0; number = wanted.nextSetBit(number + 1)) {
+            if (hasMoreToDo()) {
+                break;
+            }
             if (shards.size() < settings.capacity() && !shards.containsKey(number)) {
                 if (!owner.reserve(shards.size() + 1)) {
                     return false;
                 }
+                changes++;
                 shards.put(number,
                         new Shard(number, requests.apply(new GroupLock(settings.shardCount(), number))));
             }
@@ -145,10 +153,19 @@ final class Shards {
         return true;
     }
 
+    /** Whether the last {@link #advance} and {@link #request} may have left changes for a further turn. */
+    boolean hasMoreToDo() {
+        return changes >= CHANGES_PER_TURN;
+    }
+
     /** Takes each shard as far as it can go now. */
     void advance(Wishes wishes) {
+        shards.values().forEach(this::followLock);
+        changes = 0; // grants and losses never wait
         for (Shard shard : shards.values()) {
-            followLock(shard);
+            if (hasMoreToDo()) {
+                break;
+            }
             switch (shard.phase) {
                 case QUEUED -> {
                     if (!wishes.isWanted(shard.number)) {
@@ -270,6 +287,7 @@ final class Shards {
     }
 
     private void enter(Shard shard, Phase next) {
+        changes += shard.phase == next ? 0 : 1;
         shard.phase = next;
         shard.sinceNanos = alarm.nowNanos();
     }

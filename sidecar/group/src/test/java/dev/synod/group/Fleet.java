@@ -164,6 +164,8 @@ final class Fleet {
         boolean refusesWatches;
         int shardsInMemoryMax = Integer.MAX_VALUE;
         int reserved;
+        /** If not null, its turns wait here until the test runs them. */
+        @Nullable List<Runnable> heldTurns;
         @Nullable Ending ending;
 
         private final String identity;
@@ -253,6 +255,15 @@ final class Fleet {
                         after(MILLISECOND_NANOS, () -> changed.accept(view));
                     }
                 });
+            }
+        }
+
+        @Override
+        public void inTurn(Runnable work) {
+            if (heldTurns != null) {
+                heldTurns.add(work);
+            } else {
+                work.run();
             }
         }
 

@@ -56,6 +56,40 @@ final class GroupClaimTest {
     }
 
     @Test
+    void aReplicaTakesAThousandShardsInAFewTurnsOfLimitedSize() {
+        Pod pod = fleet.join("a", 1_024);
+        List<Runnable> turns = new ArrayList<>();
+        pod.heldTurns = turns;
+        int taken = 0;
+
+        for (int tenths = 0; tenths < 100; tenths++) {
+            fleet.pass(0.1);
+            if (!turns.isEmpty()) {
+                assertThat(turns).hasSize(1);
+                int before = pod.reserved + pod.blocks.size();
+                turns.removeFirst().run();
+                taken++;
+                assertThat(pod.reserved + pod.blocks.size() - before)
+                        .isLessThanOrEqualTo(2 * Shards.CHANGES_PER_TURN);
+            }
+        }
+
+        assertThat(pod.blocks).hasSize(1_024);
+        assertThat(taken).isLessThan(64);
+    }
+
+    @Test
+    void theLossOfALockDoesNotWaitForATurn() {
+        Pod pod = fleet.settled(1, 1).getFirst();
+        pod.heldTurns = new ArrayList<>();
+
+        fleet.apply(new Command.BreakLock(Request.NONE, "default/" + new GroupLock(1, 0).name("orders"), 0,
+                "a test"));
+
+        assertThat(pod.blocks).isEmpty();
+    }
+
+    @Test
     void theLocksAndKeysOfAnotherPrefixCannotHideAGroup() {
         Pod pod = fleet.settled(1, 4).getFirst();
         String prefix = "default/_synod-group/orders/";

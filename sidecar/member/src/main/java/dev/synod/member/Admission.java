@@ -47,6 +47,9 @@ final class Admission {
     /** More than the largest record of a job needs. */
     private static final int JOB_COMMAND_BYTES_MAX = 16 << 10;
 
+    /** More memory than a lock or a session needs. */
+    private static final int SMALL_BYTES = 4 << 10;
+
     /** A command that was admitted, with the bytes that it adds to the state. */
     private record Admitted(Growth growth, int bytes) {}
 
@@ -100,6 +103,8 @@ final class Admission {
     /** Why {@code command} does not fit into the state; null if it was added to the list. */
     Reply.@Nullable Refused refusalOf(Bytes command) {
         Growth growth = context.state().growthOf(command);
+        // Only the stored reply to a read is much larger than its command.
+        context.work.read(growth.memoryBytes() - 2L * command.length() - SMALL_BYTES);
         String reason = growth.grows() ? reasonAgainst(growth, command.length()) : null;
         if (reason == null || isRepeat(growth) || fitsAsJob(growth, command)) {
             next.add(admitted(growth, command));

@@ -26,12 +26,16 @@ final class HistoryKeeper implements Part {
     /** Samples of the revision within the time that history is kept. */
     private static final int SAMPLES = 32;
 
+    /** A compaction is atomic, so a large one is proposed as several, each of which gets its own step. */
+    private static final int PART_CHANGES = 4_096;
+    private static final int PARTS_MAX = 64;
+
     private final MemberContext context;
     private final Proposals proposals;
     private final Leases leases;
     private final Digests digests;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    private boolean underWay;
+    private int underWay;
     private long compareAtNanos = Long.MIN_VALUE;
 
     HistoryKeeper(MemberContext context, Proposals proposals, Leases leases, Digests digests) {
@@ -68,9 +72,9 @@ final class HistoryKeeper implements Part {
         // Not one entry for each revision: compacts a tenth at a time, unless time or space requires more.
         boolean urgent = target > revision - options.historyRevisions();
         long least = urgent ? 1 : Math.max(1, options.historyRevisions() / 10);
-        if (!underWay && target >= state.compactedRevision() + least) {
-            compact(target);
-        } else if (!underWay && digests.diverged() && context.nowNanos() >= compareAtNanos) {
+        if (underWay == 0 && target >= state.compactedRevision() + least) {
+            state.compactionParts(target, PART_CHANGES, PARTS_MAX).forEach(this::compact);
+        } else if (underWay == 0 && digests.diverged() && context.nowNanos() >= compareAtNanos) {
             compareAtNanos = context.nowNanos() + COMPARE_NANOS;
             compact(state.compactedRevision()); // changes nothing, but the digests are compared after it
         }
@@ -82,8 +86,8 @@ final class HistoryKeeper implements Part {
     }
 
     private void compact(long revision) {
-        underWay = true;
+        underWay++;
         proposals.submit(CommandCodec.encode(new Command.Compact(revision)),
-                Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE, Proposal.Outcome.any(() -> underWay = false));
+                Proposal.Kind.OF_THIS_LEADER, Long.MAX_VALUE, Proposal.Outcome.any(() -> underWay--));
     }
 }

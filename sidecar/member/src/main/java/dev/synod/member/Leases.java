@@ -103,9 +103,13 @@ final class Leases implements Part {
         return established && context.replica.role() == Role.LEADER;
     }
 
-    /** Takes note of time in which this process did not run. */
-    void noteGap(long sinceLastStepNanos) {
-        boolean gap = sinceLastStepNanos > context.timers.gapNanos();
+    /**
+     * Takes note of time in which this process did not run.
+     *
+     * @param wasBusy whether the last step left commands for this one; renewals wait for them too
+     */
+    void noteGap(long sinceLastStepNanos, boolean wasBusy) {
+        boolean gap = wasBusy || sinceLastStepNanos > context.timers.gapNanos();
         if (timing && gap) {
             leases.values().forEach(lease -> lease.extend(sinceLastStepNanos));
         }

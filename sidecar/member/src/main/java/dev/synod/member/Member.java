@@ -118,7 +118,7 @@ public final class Member {
      * @throws dev.synod.paxos.InvariantViolation when this member's own state is broken
      */
     public void step(long now, List<MemberEvent> events, MemberEffects effectsOut) {
-        leases.noteGap(now - context.nowNanos());
+        leases.noteGap(now - context.nowNanos(), context.work.isEnough());
         context.beginStep(now, effectsOut);
         stepped = true;
         attachments.update();
@@ -214,13 +214,15 @@ public final class Member {
         } while (fault() == null && (proposals.isDirty() || canApply()));
         forwardedCommands.flush();
         snapshots.tick();
-        watches.show();
+        watches.endStep();
+        context.endStep();
     }
 
     // ---- applying -----------------------------------------------------------------------------------------
 
     private boolean canApply() {
-        return fault() == null && !restoring() && state().appliedIndex() < replica().decided();
+        return fault() == null && !restoring() && state().appliedIndex() < replica().decided()
+                && !context.work.isEnough();
     }
 
     private void apply() {
@@ -229,10 +231,15 @@ public final class Member {
             if (entry.payload() instanceof Payload.Agreement next && !levels.knows(next.level())) {
                 return;
             }
+            long compacted = state().compactedRevision();
             Applied applied = state().apply(entry);
+            if (state().compactedRevision() != compacted) {
+                context.work.compacted();
+            }
             if (applied == null) {
                 proposals.applied(entry.index(), entry.proposedAt(), null);
             } else {
+                context.work.applied(applied);
                 parts.forEach(part -> part.applied(applied));
                 proposals.applied(entry.index(), entry.proposedAt(), applied);
             }
@@ -322,6 +329,14 @@ public final class Member {
         }
     }
 
+    /**
+     * Returns the notices of a watch that is {@link MemberEffects.WatchNotice.Due}. Call it between steps, at
+     * any later time, and pass them on before the next step. They may end with a further {@code Due}.
+     */
+    public List<MemberEffects.WatchNotice> report(long watch) {
+        return watches.report(watch);
+    }
+
     // ---- views --------------------------------------------------------------------------------------------
 
     /** When {@link MemberEvent.Tick} is due, by the time of a step; {@link Long#MAX_VALUE} for never. */
@@ -332,7 +347,7 @@ public final class Member {
         if (fault() != null) {
             return attachments.nextDeadlineNanos(); // its sessions still lose their guarantees
         }
-        long next = replica().nextDeadlineNanos();
+        long next = context.work.isEnough() ? context.nowNanos() : replica().nextDeadlineNanos();
         for (Part part : parts) {
             next = Math.min(next, part.nextDeadlineNanos());
         }

@@ -22,6 +22,7 @@ final class MemberContext {
     final MemberOptions options;
     final MemberTimers timers;
     final Replica replica;
+    final StepWork work;
     private final UUID cluster;
     private final Consumer<Effects> afterProtocol;
     private final Runnable onFault;
@@ -32,6 +33,8 @@ final class MemberContext {
     private @Nullable String fault;
     private MemberEffects out = new MemberEffects();
     private long nowNanos;
+    /** A ready member stays ready if it is behind only because its steps are limited. */
+    private boolean wasReady;
 
     /** @param afterProtocol receives the effects of each event of the protocol, for the parts */
     MemberContext(Recovered recovered, StateMachine state, Replica replica, MemberOptions options,
@@ -43,6 +46,7 @@ final class MemberContext {
         this.state = state;
         this.replica = replica;
         this.options = options;
+        this.work = new StepWork(options.paxos());
         this.timers = new MemberTimers(options.paxos());
         this.nowNanos = nowNanos;
         this.afterProtocol = afterProtocol;
@@ -52,6 +56,11 @@ final class MemberContext {
     void beginStep(long now, MemberEffects effectsOut) {
         nowNanos = now;
         out = effectsOut;
+        work.begin();
+    }
+
+    void endStep() {
+        wasReady = ready();
     }
 
     /** Passes an event to the protocol and carries out its effects, which are valid until the next call. */
@@ -128,7 +137,8 @@ final class MemberContext {
 
     boolean ready() {
         return fault == null && restoring == null && belongs() && replica.leader() != null && !lags()
-                && state.appliedIndex() > 0 && state.appliedIndex() >= replica.decided();
+                && state.appliedIndex() > 0
+                && (wasReady && work.isEnough() || state.appliedIndex() >= replica.decided());
     }
 
     boolean restoring() {

@@ -112,7 +112,14 @@ public final class MemberEffects {
         record Bookmark(long id, long revision) implements WatchNotice {}
 
         /**
-         * Events were skipped (a snapshot was installed): a watch of a lock or election shows its state
+         * The watch has a state or history to report, whose size its client has chosen. It stays silent until
+         * the driver calls {@link Member#report}, which the driver does when it is that client's turn. A
+         * watch of a group may show any state from this notice on.
+         */
+        record Due(long id) implements WatchNotice {}
+
+        /**
+         * Events were skipped (a snapshot was installed), or a group has changed: the watch shows its state
          * again.
          */
         record Reset(long id, long revision) implements WatchNotice {}

@@ -211,7 +211,7 @@ final class Proposals implements Part {
             failWaiting(Failure.DISK_FULL, this::grows);
         }
         int most = Integer.MAX_VALUE;
-        while (most > 0 && !waiting.isEmpty()) {
+        while (most > 0 && !waiting.isEmpty() && !context.work.isEnough()) {
             List<Proposal> next = chunk(most);
             if (!context.replica.hasSpaceFor(bodiesOf(next))) {
                 most = next.size() / 2; // checked before admission, which decodes every command
@@ -276,6 +276,9 @@ final class Proposals implements Part {
         admission.begin();
         List<Proposal> admitted = new ArrayList<>(chunk.size());
         for (Proposal proposal : chunk) {
+            if (context.work.isEnough()) {
+                break;
+            }
             Reply.Refused refused = admission.refusalOf(proposal.body);
             if (refused == null) {
                 admitted.add(proposal);

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * group, whose events are collected once.
  */
 final class WatchIndex<W> {
+    /** For more events, each range is looked up in them. Overlapping ranges then need no copies. */
+    private static final int SEARCHED_EVENTS_MAX = 256;
+
     private static final class Group<W> {
         final List<W> watches = new ArrayList<>(1);
         /** The events of the command that is being matched; null if there are none. */
@@ -116,13 +119,14 @@ final class WatchIndex<W> {
      */
     void match(List<StateEvent> events, long eventsMax, BiConsumer<W, List<StateEvent>> notify) {
         this.eventsMax = eventsMax;
+        boolean isLarge = events.size() > SEARCHED_EVENTS_MAX;
         for (StateEvent event : events) {
             if (event instanceof StateEvent.OfValue change) {
                 collect(keys.get(change.key()), event);
                 if (root == null && !ranges.isEmpty()) {
                     root = Interval.of(new ArrayList<>(ranges.entrySet()));
                 }
-                search(root, change);
+                search(isLarge ? null : root, change);
                 collectForGroup(change.key(), event);
             } else if (event instanceof StateEvent.OfLock change) {
                 collect(locks.get(change.name()), event);
@@ -130,6 +134,9 @@ final class WatchIndex<W> {
             } else if (event instanceof StateEvent.OfElection change) {
                 collect(elections.get(change.name()), event);
             }
+        }
+        if (isLarge && !ranges.isEmpty()) {
+            collectParts(events);
         }
         for (Group<W> group : concerned) {
             List<StateEvent> shared = Collections.unmodifiableList(Objects.requireNonNull(group.events));
@@ -141,10 +148,32 @@ final class WatchIndex<W> {
         concerned.clear();
     }
 
-    /** The number of watches of a group of replicas. */
-    int watchesOf(WatchTarget.OfGroup target) {
-        Group<W> group = replicaGroups.get(target.name());
-        return group == null ? 0 : group.watches.size();
+    /** The changes of values in one command follow each other, and are sorted by key. */
+    private void collectParts(List<StateEvent> events) {
+        int first = 0;
+        int end = events.size();
+        while (first < end && !(events.get(first) instanceof StateEvent.OfValue)) {
+            first++;
+        }
+        while (first < end && !(events.get(end - 1) instanceof StateEvent.OfValue)) {
+            end--;
+        }
+        List<StateEvent> changes = events.subList(first, end);
+        ranges.forEach((range, group) -> {
+            int from = indexOf(changes, range.from());
+            int to = range.end().isEmpty() ? changes.size() : indexOf(changes, range.end());
+            if (from < to) {
+                group.events = changes.subList(from, (int) Math.min(to, from + eventsMax));
+                concerned.add(group);
+            }
+        });
+    }
+
+    /** The index of the first change whose key is not before {@code key}. */
+    private static int indexOf(List<StateEvent> changes, String key) {
+        int index = Collections.binarySearch(changes, new StateEvent.ValueDeleted(key, 0),
+                Comparator.comparing(change -> ((StateEvent.OfValue) change).key()));
+        return index < 0 ? -index - 1 : index;
     }
 
     private void collectForGroup(String name, StateEvent event) {

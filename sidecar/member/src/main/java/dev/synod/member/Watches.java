@@ -9,7 +9,6 @@ import dev.synod.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +16,36 @@ import org.jspecify.annotations.Nullable;
  * everything that was acknowledged before. Then it reports the events of each applied command together.
  * Bookmarks name only revisions that a quorum confirmed. A watch that gets no confirmation for too long ends,
  * so that silence always means that nothing changed (etcd#8980).
+ *
+ * <p>A step reads no state and no history for a watch, because clients choose their sizes. The watch becomes
+ * {@link WatchNotice.Due} instead, and is silent until the driver asks for its {@link #report}.
  */
 final class Watches implements Part {
+    /** What a watch must report before it gets further events. */
+    private enum Debt {
+        NONE,
+        FIRST_STATE,
+        STATE,
+        /** The changes from {@link Watch#next} on. */
+        HISTORY
+    }
+
+    /** The watches of one group. They become due together, so that they can share one view. */
+    private static final class Audience {
+        final TreeMap<Long, Watch> watches = new TreeMap<>();
+        long showAtNanos = Long.MIN_VALUE;
+        /** Not null if the group has changed since its watches became due. */
+        Deadlines.@Nullable Key refresh;
+    }
+
     private static final class Watch {
         final long id;
         final WatchTarget target;
         boolean started;
-        /** To be notified at the end of this step, with the state at that time. */
-        @Nullable LongFunction<WatchNotice> shows;
-        /** For a group: whether it has changed since it was shown, and when it may be shown again. */
-        boolean isOutdated;
-        long showAtNanos = Long.MIN_VALUE;
+        Debt debt = Debt.NONE;
+        long next;
+        /** Null unless it watches a group. */
+        @Nullable Audience audience;
 
         Watch(long id, WatchTarget target) {
             this.id = id;
@@ -44,6 +62,10 @@ final class Watches implements Part {
             return !(target instanceof WatchTarget.Values);
         }
 
+        boolean isCurrent() {
+            return started && debt == Debt.NONE && (audience == null || audience.refresh == null);
+        }
+
         /** Omits the changes before {@link #from}. Usually there are none, and the list stays shared. */
         List<StateEvent> wanted(List<StateEvent> events) {
             int first = 0;
@@ -57,6 +79,9 @@ final class Watches implements Part {
 
     /** Maximum number of events that are replayed at once; a revision is never divided. */
     private static final int REPLAY_EVENTS = 256;
+
+    /** A message with no more events is never postponed, because the history may be gone by then. */
+    private static final int SMALL_EVENTS_MAX = 8;
 
     /** The limit that follows from this is above the number of keys that release 0.2 could hold. */
     private static final int STATE_BYTES_PER_EVENT = 320;
@@ -77,12 +102,13 @@ final class Watches implements Part {
     private final Reads reads;
     private final TreeMap<Long, Watch> watches = new TreeMap<>();
     private final WatchIndex<Watch> started = new WatchIndex<>();
-    /** Whether a watch has something to report at the end of this step. */
-    private boolean showing;
+    private final TreeMap<String, Audience> audiences = new TreeMap<>();
+    private final Deadlines<Audience> refreshes = new Deadlines<>();
+    /** The events in the large messages of this step. Watches of the same keys share a message. */
+    private long largeEvents;
+    private List<StateEvent> lastLarge = List.of();
     private boolean asking;
     private long askAtNanos = Long.MAX_VALUE;
-    /** When the next outdated group is shown. */
-    private long refreshAtNanos = Long.MAX_VALUE;
     /** When the latest successful confirmation was requested. */
     private long confirmedNanos;
 
@@ -97,7 +123,7 @@ final class Watches implements Part {
 
     @Override
     public long nextDeadlineNanos() {
-        return watches.isEmpty() ? Long.MAX_VALUE : Math.min(askAtNanos, refreshAtNanos);
+        return watches.isEmpty() ? Long.MAX_VALUE : Math.min(askAtNanos, refreshes.nextNanos());
     }
 
     // ---- beginning ----------------------------------------------------------------------------------------
@@ -133,48 +159,102 @@ final class Watches implements Part {
         watch.started = true;
         started.add(watch.target, watch);
         long revision = context.state().revision();
+        if (watch.target instanceof WatchTarget.OfGroup group) {
+            watch.audience = audiences.computeIfAbsent(group.name(), _ -> new Audience());
+            watch.audience.watches.put(watch.id, watch);
+        }
         if (watch.isOfState()) {
-            show(watch, now -> new WatchNotice.Started(watch.id, now));
+            owe(watch, Debt.FIRST_STATE);
             return;
         }
         boolean resumes = watch.from() > 0 && watch.from() <= revision;
         context.out().tell(new WatchNotice.Started(watch.id, resumes ? watch.from() - 1 : revision));
         if (resumes) {
-            replay(watch, watch.from());
-        }
-    }
-
-    /** Reports all changes from {@code from} until now. */
-    private void replay(Watch watch, long from) {
-        WatchTarget.Values target = (WatchTarget.Values) watch.target;
-        for (long next = from; next <= context.state().revision();) {
-            Replay replay = context.state().replay(target.range(), next, REPLAY_EVENTS);
-            if (!(replay instanceof Replay.Changes changes)) {
-                end(watch, Failure.COMPACTED, context.state().compactedRevision());
-                return;
-            }
-            if (changes.events().size() > eventsMax() + REPLAY_EVENTS) {
-                end(watch, Failure.COMPACTED, ((StateEvent.OfValue) changes.events().getLast()).revision());
-                return;
-            }
-            next = changes.next();
-            if (!changes.events().isEmpty()) {
-                long told = Math.min(next - 1, context.state().revision());
-                context.out().tell(new WatchNotice.Changes(watch.id, told, changes.events()));
-            }
+            fallBehind(watch, watch.from());
         }
     }
 
     void cancel(long id) {
         Watch watch = watches.remove(id);
-        if (watch != null && watch.started) {
-            started.remove(watch.target, watch);
+        if (watch == null || !watch.started) {
+            return;
+        }
+        started.remove(watch.target, watch);
+        Audience audience = watch.audience;
+        if (audience != null && watch.target instanceof WatchTarget.OfGroup group) {
+            audience.watches.remove(id);
+            if (audience.watches.isEmpty()) {
+                audiences.remove(group.name());
+                if (audience.refresh != null) {
+                    refreshes.remove(audience.refresh);
+                }
+            }
         }
     }
 
     private void end(Watch watch, Failure reason, long current) {
         cancel(watch.id);
         context.out().tell(new WatchNotice.Ended(watch.id, reason, current));
+    }
+
+    // ---- reports ------------------------------------------------------------------------------------------
+
+    private void owe(Watch watch, Debt debt) {
+        if (watch.debt == Debt.NONE) {
+            watch.debt = debt;
+        }
+        context.out().tell(new WatchNotice.Due(watch.id));
+    }
+
+    private void fallBehind(Watch watch, long next) {
+        if (watch.debt == Debt.NONE) {
+            watch.next = next;
+            owe(watch, Debt.HISTORY);
+        }
+    }
+
+    /** See {@link Member#report}. */
+    List<WatchNotice> report(long id) {
+        Watch watch = watches.get(id);
+        if (watch == null) {
+            return List.of();
+        }
+        Debt debt = watch.debt;
+        watch.debt = Debt.NONE;
+        return switch (debt) {
+            case NONE -> List.of();
+            case FIRST_STATE -> List.of(new WatchNotice.Started(id, context.state().revision()));
+            case STATE -> List.of(new WatchNotice.Reset(id, context.state().revision()));
+            case HISTORY -> replay(watch);
+        };
+    }
+
+    /** Reports the next part of the history. */
+    private List<WatchNotice> replay(Watch watch) {
+        StateMachine state = context.state();
+        Replay replay = state.replay(((WatchTarget.Values) watch.target).range(), watch.next, REPLAY_EVENTS);
+        if (!(replay instanceof Replay.Changes changes)) {
+            return compacted(watch, state.compactedRevision());
+        }
+        if (changes.events().size() > eventsMax() + REPLAY_EVENTS) {
+            return compacted(watch, ((StateEvent.OfValue) changes.events().getLast()).revision());
+        }
+        List<WatchNotice> notices = new ArrayList<>(2);
+        watch.next = changes.next();
+        if (!changes.events().isEmpty()) {
+            long told = Math.min(watch.next - 1, state.revision());
+            notices.add(new WatchNotice.Changes(watch.id, told, changes.events()));
+        }
+        if (watch.next <= state.revision()) {
+            watch.debt = Debt.HISTORY;
+            notices.add(new WatchNotice.Due(watch.id));
+        }
+        return notices;
+    }
+
+    private List<WatchNotice> compacted(Watch watch, long current) {
+        cancel(watch.id);
+        return List.of(new WatchNotice.Ended(watch.id, Failure.COMPACTED, current));
     }
 
     // ---- going on -----------------------------------------------------------------------------------------
@@ -187,27 +267,41 @@ final class Watches implements Part {
         long eventsMax = eventsMax();
         List<Watch> overrun = new ArrayList<>();
         started.match(applied.events(), eventsMax + 1, (watch, events) -> {
-            List<StateEvent> wanted = watch.wanted(events);
-            if (watch.target instanceof WatchTarget.OfGroup group) {
-                refresh(watch, group);
-            } else if (wanted.size() > eventsMax) {
+            if (watch.audience != null) {
+                changed(watch.audience);
+                return;
+            }
+            List<StateEvent> wanted = watch.debt == Debt.NONE ? watch.wanted(events) : List.of();
+            if (wanted.size() > eventsMax) {
                 overrun.add(watch);
-            } else if (watch.shows == null && !wanted.isEmpty()) {
+            } else if (!watch.isOfState() && !fitsIntoStep(wanted)) {
+                fallBehind(watch, ((StateEvent.OfValue) wanted.getFirst()).revision());
+            } else if (!wanted.isEmpty()) {
+                context.work.notified();
                 context.out().tell(new WatchNotice.Changes(watch.id, applied.revision(), wanted));
             }
         });
         overrun.forEach(watch -> end(watch, Failure.COMPACTED, applied.revision()));
     }
 
-    /** Shows a group that has changed, now or when its last message is old enough. */
-    private void refresh(Watch watch, WatchTarget.OfGroup group) {
-        watch.isOutdated = watch.shows == null && context.nowNanos() < watch.showAtNanos;
-        if (watch.isOutdated) {
-            refreshAtNanos = Math.min(refreshAtNanos, watch.showAtNanos);
-        } else if (watch.shows == null) {
-            watch.showAtNanos = context.nowNanos() + GROUP_SPACING_NANOS * started.watchesOf(group);
-            show(watch, now -> new WatchNotice.Reset(watch.id, now));
+    private void changed(Audience audience) {
+        if (audience.refresh == null) {
+            audience.refresh = refreshes.add(audience.showAtNanos, audience);
         }
+    }
+
+    /** Each range of keys needs a message of its own, and thousands of ranges can cover one deletion. */
+    @SuppressWarnings("ReferenceEquality") // the watches of one range get the same list
+    private boolean fitsIntoStep(List<StateEvent> events) {
+        if (events.size() <= SMALL_EVENTS_MAX || events == lastLarge) {
+            return true;
+        }
+        if (largeEvents + events.size() > eventsMax()) {
+            return false;
+        }
+        largeEvents += events.size();
+        lastLarge = events;
+        return true;
     }
 
     /**
@@ -226,36 +320,24 @@ final class Watches implements Part {
      */
     @Override
     public void restored(StateMachine before) {
-        for (Watch watch : List.copyOf(watches.values())) {
-            if (!watch.started) {
-                continue;
-            }
-            if (!watch.isOfState()) {
-                replay(watch, Math.max(watch.from(), before.revision() + 1));
-            } else if (watch.shows == null) {
-                show(watch, now -> new WatchNotice.Reset(watch.id, now));
-            }
-        }
-    }
-
-    private void show(Watch watch, LongFunction<WatchNotice> what) {
-        watch.shows = what;
-        showing = true;
-    }
-
-    /** Called at the end of the step, when the state matches the notifications. */
-    void show() {
-        if (!showing) {
-            return;
-        }
-        showing = false;
-        long revision = context.state().revision();
         for (Watch watch : watches.values()) {
-            LongFunction<WatchNotice> shows = watch.shows;
-            if (shows != null) {
-                watch.shows = null;
-                context.out().tell(shows.apply(revision));
+            if (watch.started && watch.isOfState()) {
+                owe(watch, Debt.STATE);
+            } else if (watch.started) {
+                fallBehind(watch, Math.max(watch.from(), before.revision() + 1));
             }
+        }
+    }
+
+    /** Lets the watches of groups show the changes, if their last message is old enough. */
+    void endStep() {
+        largeEvents = 0;
+        lastLarge = List.of();
+        for (Audience due = refreshes.takeDue(context.nowNanos()); due != null;
+                due = refreshes.takeDue(context.nowNanos())) {
+            due.refresh = null;
+            due.showAtNanos = context.nowNanos() + GROUP_SPACING_NANOS * due.watches.size();
+            due.watches.values().forEach(watch -> owe(watch, Debt.STATE));
         }
     }
 
@@ -269,14 +351,6 @@ final class Watches implements Part {
             for (Watch watch : List.copyOf(watches.values())) {
                 if (watch.started) {
                     end(watch, Failure.UNAVAILABLE, 0);
-                }
-            }
-        }
-        if (context.nowNanos() >= refreshAtNanos) {
-            refreshAtNanos = Long.MAX_VALUE;
-            for (Watch watch : watches.values()) {
-                if (watch.isOutdated && watch.target instanceof WatchTarget.OfGroup group) {
-                    refresh(watch, group);
                 }
             }
         }
@@ -301,7 +375,7 @@ final class Watches implements Part {
     private void bookmark() {
         long revision = context.state().revision();
         for (Watch watch : watches.values()) {
-            if (watch.started && watch.shows == null && !watch.isOutdated) {
+            if (watch.isCurrent()) {
                 context.out().tell(new WatchNotice.Bookmark(watch.id, revision));
             }
         }

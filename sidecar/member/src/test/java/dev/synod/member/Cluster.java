@@ -64,6 +64,10 @@ public final class Cluster {
         private long due;
         public Member member;
         boolean paused;
+        /** If not, the test asks for the reports of watches that are due. */
+        boolean reportsAtOnce = true;
+        /** The most entries that it applied in one step. */
+        long stepEntriesMost;
         /** How long writing a snapshot takes. */
         long snapshotNanos = DELAY;
         /** How long reading a snapshot of another member takes. */
@@ -118,7 +122,9 @@ public final class Cluster {
                 return;
             }
             effects.clear();
+            long applied = member.state().appliedIndex();
             member.step(now, List.of(events), effects);
+            stepEntriesMost = Math.max(stepEntriesMost, member.state().appliedIndex() - applied);
             carryOut();
             long deadline = member.nextDeadlineNanos();
             if (deadline != Long.MAX_VALUE) {
@@ -155,9 +161,17 @@ public final class Cluster {
             }
             effects.answers().forEach(answered -> answers.put(answered.id(), answered.answer()));
             claims.addAll(effects.claimNotices());
-            watched.addAll(effects.watchNotices());
+            effects.watchNotices().forEach(this::heard);
             sessions.addAll(effects.sessionNotices());
             partOutput.addAll(effects.partOutput());
+        }
+
+        private void heard(WatchNotice notice) {
+            if (notice instanceof WatchNotice.Due && reportsAtOnce) {
+                member.report(notice.id()).forEach(this::heard);
+            } else {
+                watched.add(notice);
+            }
         }
 
         private void write(MemberEffects.WriteSnapshot write) {

@@ -7,6 +7,7 @@ import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Command;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,22 @@ final class GroupWatchTest {
 
         cluster.await(() -> shownRevisions(last).contains(leader.member.state().revision()));
         assertThat(shownRevisions(last)).hasSizeLessThan(5);
+    }
+
+    @Test
+    void theWatchesOfAGroupShowTheSameStatesWheneverTheyBegan() {
+        List<Long> watches = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            watches.add(leader.watch(new WatchTarget.OfGroup("n/orders")));
+            put("n/_synod-group/orders/replica-1");
+        }
+        cluster.pass(100);
+        leader.watched.clear();
+        for (int i = 0; i < 100; i++) {
+            put("n/_synod-group/orders/replica-1");
+        }
+
+        assertThat(watches).map(this::shownRevisions).containsOnly(shownRevisions(watches.getFirst()));
     }
 
     @Test

@@ -20,6 +20,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ShardState;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
 import dev.synod.node.settings.Setting;
 import io.grpc.StatusRuntimeException;
@@ -32,9 +33,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -215,6 +219,26 @@ final class GroupTest {
         assertThat(group("orders").getReplicasList()).isEmpty();
         assertThat(LockServiceGrpc.newBlockingStub(sidecar.channel)
                 .listLocks(ListLocksRequest.getDefaultInstance()).getLocksList()).isEmpty();
+    }
+
+    @Test
+    void allWatchesOfTwoGroupsSeeTheEndOfAReplica() throws Exception {
+        HoldLines client = connect("web");
+        List<String> names = List.of("a", "b");
+        for (int i = 0; i < names.size(); i++) {
+            client.hold(1 + i, "'group':{'name':'%s','shards':1024}".formatted(names.get(i)));
+            client.granted(1 + i);
+        }
+        List<Iterator<WatchGroupResponse>> watches = IntStream.range(0, 100)
+                .mapToObj(i -> GroupServiceGrpc.newBlockingStub(sidecar.channel)
+                        .watchGroup(WatchGroupRequest.newBuilder().setName(names.get(i % 2)).build()))
+                .toList();
+        assertThat(watches).map(watch -> watch.next().getGroup().getReplicasCount()).containsOnly(1);
+
+        client.send("{'close':{}}");
+
+        assertThat(watches).allMatch(watch -> Stream.generate(watch::next)
+                .anyMatch(message -> message.hasGroup() && message.getGroup().getReplicasCount() == 0));
     }
 
     private static boolean isEndOfReplica(JsonObject line) {

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
+import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CompactHistoryRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.Election;
@@ -24,7 +25,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +57,29 @@ final class HttpWatchTest {
 
     private static List<JsonElement> events(JsonObject line) {
         return line.getAsJsonObject("changes").getAsJsonArray("events").asList();
+    }
+
+    /** An agent reads at any speed, so behind it a slow client may have to resume again. */
+    @Test
+    void aMemberSendsALongHistoryAsFastAsItsClientReads() throws Exception {
+        try (var sidecar = new WholeMember(folder)) {
+            var values = ValueServiceGrpc.newBlockingStub(sidecar.channel);
+            var commit = CommitRequest.newBuilder();
+            IntStream.range(0, 100).forEach(i -> commit.addSuccessBuilder().getPutBuilder().setKey("k" + i));
+            long first = values.commit(commit.build()).getRevision();
+            IntStream.range(1, 50).forEach(_ -> values.commit(commit.build()));
+
+            try (var in = new BufferedReader(new InputStreamReader(
+                    get(sidecar, "/v1/changes/k?start_revision=" + first).getInputStream(),
+                    StandardCharsets.UTF_8))) {
+                assertThat(next(in).has("created")).isTrue();
+                int count = 0;
+                while (count < 5_000) {
+                    count += events(next(in)).size();
+                }
+                assertThat(count).isEqualTo(5_000);
+            }
+        }
     }
 
     @ParameterizedTest

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -303,7 +304,7 @@ public final class InMemoryCoordinator implements Coordinator {
     }
 
     @Override
-    public <T> CompletableFuture<T> read(Consistency consistency, Duration timeout,
+    public <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Executor turn,
             Function<StateMachine, T> query) {
         Answer.Failed failed = consistency instanceof Consistency.Stale ? null : failures.poll();
         if (failed != null) {
@@ -317,6 +318,10 @@ public final class InMemoryCoordinator implements Coordinator {
             return CompletableFuture.failedFuture(e);
         }
     }
+
+    /** Its watches report at once, and are never due. */
+    @Override
+    public void report(long watch) {}
 
     @Override
     public @Nullable Member member() {

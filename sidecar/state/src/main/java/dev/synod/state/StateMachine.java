@@ -246,6 +246,14 @@ public final class StateMachine {
         return versions.compacted();
     }
 
+    /**
+     * Divides a compaction up to {@code revision} into at most {@code partsMax} smaller ones, and returns
+     * their revisions. A part ends with the revision in which it reaches {@code changesEach} changes.
+     */
+    public List<Long> compactionParts(long revision, int changesEach, int partsMax) {
+        return versions.compactionParts(revision, changesEach, partsMax);
+    }
+
     /** The id of the cluster. */
     public UUID clusterId() {
         return clusterId;

@@ -7,6 +7,8 @@ import dev.synod.bytes.MalformedException;
 import dev.synod.state.pages.Capture;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.SortedPages;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +66,27 @@ final class Versions {
     /** The first pair of a revision and a changed key, from {@code revision} on. */
     Cursor changesFrom(long revision) {
         return changes.from(revision);
+    }
+
+    /** See {@link StateMachine#compactionParts}. */
+    List<Long> compactionParts(long revision, int changesEach, int partsMax) {
+        List<Long> ends = new ArrayList<>();
+        int count = 0;
+        long previous = 0;
+        for (Cursor change = changes.from(0); change.exists() && KeyIndex.numberAt(change) <= revision;
+                change.next()) {
+            if (count >= changesEach && KeyIndex.numberAt(change) != previous) {
+                ends.add(previous);
+                count = 0;
+            }
+            if (ends.size() == partsMax) {
+                return ends;
+            }
+            previous = KeyIndex.numberAt(change);
+            count++;
+        }
+        ends.add(revision);
+        return ends;
     }
 
     /** The first pair of a session and a bound key, from {@code session} on. */

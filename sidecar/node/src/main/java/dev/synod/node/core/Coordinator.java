@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,7 +54,18 @@ public interface Coordinator {
      * @param query must not keep a reference to the state
      * @return the result of {@code query}, or {@link RequestFailedException}; cancelling it ends the wait
      */
-    <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Function<StateMachine, T> query);
+    default <T> CompletableFuture<T> read(Consistency consistency, Duration timeout,
+            Function<StateMachine, T> query) {
+        return read(consistency, timeout, Runnable::run, query);
+    }
+
+    /**
+     * The same for a query whose size a client chooses. The state only moves forward, so it may run later.
+     *
+     * @param turn runs the query on the event loop
+     */
+    <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Executor turn,
+            Function<StateMachine, T> query);
 
     /** The member, to be read only on the event loop; null if none runs. */
     @Nullable
@@ -65,6 +77,9 @@ public interface Coordinator {
      * @param notices receives each notice with the state at that moment, until {@link Registration#close}
      */
     Registration watch(WatchTarget target, BiConsumer<StateMachine, WatchNotice> notices);
+
+    /** Passes on the notices of a watch that is due; see {@link Member#report}. Call it on the event loop. */
+    void report(long watch);
 
     /**
      * Opens a session or attaches to one; see {@link dev.synod.member.MemberEvent.Attach}.

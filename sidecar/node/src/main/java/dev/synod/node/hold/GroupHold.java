@@ -26,6 +26,7 @@ import dev.synod.group.GroupSettings;
 import dev.synod.group.GroupView;
 import dev.synod.group.Replica;
 import dev.synod.group.ReplicaTimes;
+import dev.synod.node.core.Turns;
 import dev.synod.node.rpc.GroupMessages;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
@@ -49,6 +50,7 @@ final class GroupHold extends Hold implements GroupOwner {
     private final GroupClaim claim;
     /** The holds of the blocks that run, by shard. */
     private final Map<Integer, ShardHold> blocks = new HashMap<>();
+    private Turns.@Nullable Turn turn;
     private int reserved;
     private Runnable leaveProbe = () -> {};
     /** The notice that is being passed to the claim. */
@@ -129,6 +131,9 @@ final class GroupHold extends Hold implements GroupOwner {
     void stop() {
         leaveProbe.run();
         claim.stop();
+        if (turn != null) {
+            turn.leave();
+        }
     }
 
     // The calls of the claim.
@@ -183,6 +188,14 @@ final class GroupHold extends Hold implements GroupOwner {
         boolean fits = stream.memory().changeClaims(shards - reserved, name);
         reserved = fits ? shards : reserved;
         return fits;
+    }
+
+    @Override
+    public void inTurn(Runnable work) {
+        if (turn == null) {
+            turn = client.turn(stream.session().namespace());
+        }
+        turn.execute(work);
     }
 
     @Override

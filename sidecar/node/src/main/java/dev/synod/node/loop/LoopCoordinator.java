@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -84,7 +85,7 @@ final class LoopCoordinator implements Coordinator {
     }
 
     @Override
-    public <T> CompletableFuture<T> read(Consistency consistency, Duration timeout,
+    public <T> CompletableFuture<T> read(Consistency consistency, Duration timeout, Executor turn,
             Function<StateMachine, T> query) {
         CompletableFuture<T> result = new CompletableFuture<>();
         long id = ids.incrementAndGet();
@@ -94,7 +95,7 @@ final class LoopCoordinator implements Coordinator {
                 fail.run();
                 return;
             }
-            requests.read(id, result, query);
+            requests.read(id, result, () -> turn.execute(() -> serve(query, result)));
             loop.add(new MemberEvent.Read(id, consistency, nanos(timeout)));
         }, fail);
         if (consistency instanceof Consistency.AtLeast) { // other reads end soon by themselves
@@ -105,6 +106,27 @@ final class LoopCoordinator implements Coordinator {
             });
         }
         return result;
+    }
+
+    private <T> void serve(Function<StateMachine, T> query, CompletableFuture<T> result) {
+        Member member = loop.member();
+        try {
+            if (member == null) {
+                result.completeExceptionally(new RequestFailedException(loop.unavailable()));
+            } else {
+                result.complete(query.apply(member.state()));
+            }
+        } catch (RuntimeException e) {
+            result.completeExceptionally(e); // an error of the reader; the member is not affected
+        }
+    }
+
+    @Override
+    public void report(long watch) {
+        Member member = loop.member();
+        if (member != null) {
+            member.report(watch).forEach(notice -> requests.told(notice, member.state()));
+        }
     }
 
     @Override

@@ -298,7 +298,7 @@ public final class MemberLoop {
 
     private void tell(StateMachine state) {
         for (MemberEffects.Answered answered : effects.answers()) {
-            requests.answered(answered.id(), answered.answer(), state);
+            requests.answered(answered.id(), answered.answer());
         }
         for (MemberEffects.ClaimNotice notice : effects.claimNotices()) {
             requests.told(notice);

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that wait for an answer. Used on the event loop. */
@@ -26,15 +25,7 @@ final class Requests {
         record Asked(CompletableFuture<Answer> answer, @Nullable Consumer<SessionNotice> attaches)
                 implements Pending {}
 
-        record Reading<T>(CompletableFuture<T> result, Function<StateMachine, T> query) implements Pending {
-            void serve(StateMachine state) {
-                try {
-                    result.complete(query.apply(state));
-                } catch (RuntimeException e) {
-                    result.completeExceptionally(e); // an error of the reader; the member is not affected
-                }
-            }
-        }
+        record Reading(CompletableFuture<?> result, Runnable readable) implements Pending {}
 
         record OpenCampaign(Consumer<ClaimNotice> notices, Consumer<Answer> end) implements Pending {}
 
@@ -54,8 +45,8 @@ final class Requests {
         pending.put(id, new Pending.Asked(answer, notices));
     }
 
-    <T> void read(long id, CompletableFuture<T> result, Function<StateMachine, T> query) {
-        pending.put(id, new Pending.Reading<>(result, query));
+    void read(long id, CompletableFuture<?> result, Runnable readable) {
+        pending.put(id, new Pending.Reading(result, readable));
     }
 
     void stand(long id, Consumer<ClaimNotice> notices, Consumer<Answer> end) {
@@ -75,7 +66,7 @@ final class Requests {
         return pending.size();
     }
 
-    void answered(long id, Answer answer, StateMachine state) {
+    void answered(long id, Answer answer) {
         switch (pending.remove(id)) {
             case null -> {} // it was cancelled, or answered with UNAVAILABLE
             case Pending.Asked asked -> {
@@ -85,11 +76,11 @@ final class Requests {
                 }
                 asked.answer().complete(answer);
             }
-            case Pending.Reading<?> reading -> {
+            case Pending.Reading reading -> {
                 if (answer instanceof Answer.Failed failed) {
                     reading.result().completeExceptionally(new RequestFailedException(failed));
                 } else {
-                    reading.serve(state);
+                    reading.readable().run();
                 }
             }
             case Pending.OpenCampaign standing -> standing.end().accept(answer);
@@ -172,7 +163,7 @@ final class Requests {
                 pending.remove(id);
                 watching.notices().accept(state, new WatchNotice.Ended(id, Failure.UNAVAILABLE, 0));
             } else {
-                answered(id, failed, state);
+                answered(id, failed);
             }
         }
         attachments.clear();

@@ -7,6 +7,7 @@ import dev.synod.state.StateEvent;
 import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,8 @@ public final class Backlog {
     }
 
     /** The changes for which the last message was built, so that the next equal watch can reuse it. */
-    private record Worded(Object words, long revision, List<StateEvent> events,
-            WeakReference<MessageLite> message) {
+    private record Worded(Object words, long revision, List<StateEvent> events, Set<Long> sessions,
+            WeakReference<@Nullable MessageLite> message) {
         boolean isOf(Object otherWords, long otherRevision, List<StateEvent> otherEvents) {
             return revision == otherRevision && words.equals(otherWords) && same(events, otherEvents);
         }
@@ -39,8 +40,8 @@ public final class Backlog {
          */
         @SuppressWarnings("ReferenceEquality")
         private static boolean same(List<StateEvent> some, List<StateEvent> others) {
-            if (some.size() != others.size()) {
-                return false;
+            if (some == others || some.size() != others.size()) {
+                return some == others;
             }
             for (int i = 0; i < some.size(); i++) {
                 if (some.get(i) != others.get(i)) {
@@ -53,6 +54,9 @@ public final class Backlog {
 
     /** Small messages, such as those about sessions, have a reserve that watches cannot use up. */
     private static final int SMALL_BYTES_MAX = 4_096;
+
+    /** The place of a message in one stream. Thousands of streams can each wait with a thousand. */
+    private static final int PLACE_BYTES = 40;
 
     private final CallLimits limits;
     private final IdentityHashMap<Object, Kept> kept = new IdentityHashMap<>();
@@ -107,20 +111,22 @@ public final class Backlog {
 
     /** Keeps a message for one more stream; returns false if there is no memory for it. */
     boolean keep(Object message, SharedLimit.Use stream) {
-        Kept present = kept.get(message);
-        if (present == null) {
-            int size = Messages.bytes(message);
-            while (!budget.has(all, size) || needsMemoryOfHolds(size)) {
-                if (!stream.endLarger(size)) {
-                    return false;
-                }
+        int bytes = Messages.bytes(message);
+        int size = sizeOf(message, bytes);
+        while (!budget.has(all, size) || needsMemoryOfHolds(size)) {
+            if (!stream.endLarger(size)) {
+                return false;
             }
-            present = new Kept(size);
-            kept.put(message, present);
-            budget.take(all, size);
+            size = sizeOf(message, bytes);
         }
+        budget.take(all, size);
+        Kept present = kept.computeIfAbsent(message, _ -> new Kept(bytes));
         present.streams++;
         return stream.take(present.bytes);
+    }
+
+    private int sizeOf(Object message, int bytes) {
+        return PLACE_BYTES + (kept.containsKey(message) ? 0 : bytes);
     }
 
     /** Releases a message that a stream no longer needs. */
@@ -132,22 +138,30 @@ public final class Backlog {
         stream.giveBack(present.bytes);
         if (--present.streams == 0) {
             kept.remove(message);
-            budget.giveBack(all, present.bytes);
         }
+        budget.giveBack(all, sizeOf(message, present.bytes));
     }
 
-    /** Returns one shared message for all watches with equal {@code words} that report the same changes. */
+    /**
+     * Returns one shared message for all watches with equal {@code words} that report the same changes. A
+     * client whose own sessions they affect gets a message of its own.
+     */
     @SuppressWarnings("unchecked") // the same words make the same type of message
     public <T extends MessageLite> T worded(Object words, long revision, List<StateEvent> events,
-            Supplier<T> make) {
-        if (last != null && last.isOf(words, revision, events)) {
-            MessageLite message = last.message.get();
-            if (message != null) {
-                return (T) message;
-            }
+            SessionKeyFilter client, Supplier<T> make) {
+        if (last == null || !last.isOf(words, revision, events)) {
+            last = new Worded(words, revision, events, SessionKeyFilter.sessionsOf(events),
+                    new WeakReference<>(null));
+        }
+        if (client.hasAnyOf(last.sessions)) {
+            return make.get();
+        }
+        MessageLite message = last.message.get();
+        if (message != null) {
+            return (T) message;
         }
         T made = make.get();
-        last = new Worded(words, revision, events, new WeakReference<>(made));
+        last = new Worded(words, revision, events, last.sessions, new WeakReference<>(made));
         return made;
     }
 }

@@ -6,6 +6,7 @@ import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.SharedLimit;
+import dev.synod.node.core.Turns;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
@@ -43,6 +44,7 @@ final class CallAdmission {
     private final Backlog backlog;
     private final PartialRequests requests;
     private final CallPlaces places;
+    private final Turns turns;
     /** The memory for requests that wait for their first answer. */
     private final SharedLimit held;
     private final PublicCalls publicCalls = new PublicCalls();
@@ -72,6 +74,10 @@ final class CallAdmission {
         this.backlog = new Backlog(limits, this::current);
         this.requests = new PartialRequests(limits.requestBytesMax(), limits.unreadMax(), eventLoop);
         this.places = new CallPlaces(limits);
+        // Unlike execute, a timer lets the loop read its sockets first.
+        this.turns = new Turns(System::nanoTime, slice -> {
+            var _ = Uncaught.after(eventLoop, 0, slice);
+        });
         this.held = new SharedLimit(limits.heldBytesMax());
         this.applications = new SharedLimit(limits.connectionsMax());
         this.agents = new SharedLimit(limits.agentsMax());
@@ -154,6 +160,12 @@ final class CallAdmission {
             throw new IllegalStateException("every call passes the gate");
         }
         return current;
+    }
+
+    /** Without names, all clients have the same one, and their namespaces tell the teams apart. */
+    Turns.Turn turn(List<Object> client, String namespace) {
+        return turns.of(List.of(client.getFirst(), namespace.isEmpty() ? "default" : namespace,
+                client.subList(1, client.size())));
     }
 
     RefusedCalls refused() {

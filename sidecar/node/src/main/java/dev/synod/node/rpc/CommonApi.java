@@ -4,6 +4,8 @@ import dev.synod.claim.PodStanding;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.Caller;
+import dev.synod.node.core.Turns;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
@@ -134,6 +136,17 @@ public final class CommonApi {
     /** The client of the call that is being handled. */
     public SessionKeyFilter keyFilter() {
         return gate.current().keyFilter();
+    }
+
+    /** The turn of the call that is being handled. */
+    public CallTurn turn() {
+        return gate.current();
+    }
+
+    /** A turn for work that the process does for a client outside its calls. */
+    Turns.Turn turn(Attributes connection, Metadata headers, Caller caller, String namespace) {
+        return gate.turn(SessionKeyFilter.of(Connection.of(connection, limits), headers).client(caller),
+                namespace);
     }
 
     long unsentBytes() {

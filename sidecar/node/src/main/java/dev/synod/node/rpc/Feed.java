@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import dev.synod.node.core.SharedLimit;
+import dev.synod.node.core.Turns;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The unsent messages of a stream. It accepts messages at any speed, sends them as fast as the client reads,
- * and ends the stream if the client falls too far behind.
+ * and ends the stream if the client falls too far behind. The messages of a watch also wait for the turn of
+ * their client.
  */
 public final class Feed<T> {
     private record Waiting<T>(T message, int events, int bytes, long revision) {}
@@ -16,8 +18,13 @@ public final class Feed<T> {
     private final ServerCallStreamObserver<T> out;
     private final Backlog backlog;
     private final SharedLimit.Use use;
+    private final Turns.@Nullable Turn turn;
     private final Runnable atEnd;
     private final ArrayDeque<Waiting<T>> waiting = new ArrayDeque<>();
+    /** Adds further messages when all others are sent; null if there are none. */
+    private @Nullable Runnable source;
+    private boolean awaitsTurn;
+    private boolean hasTurn;
     private int eventsWaiting;
     private int bytesWaiting;
     private long revisionSent;
@@ -29,11 +36,17 @@ public final class Feed<T> {
      * Create it before the handler of the call returns. {@code atEnd} runs exactly once when the stream ends.
      */
     public Feed(ServerCallStreamObserver<T> out, Backlog backlog, Runnable atEnd) {
+        this(out, backlog, null, atEnd);
+    }
+
+    /** @param turn null for a stream whose messages must not wait for other clients */
+    public Feed(ServerCallStreamObserver<T> out, Backlog backlog, Turns.@Nullable Turn turn, Runnable atEnd) {
+        this.turn = turn;
         this.out = out;
         this.backlog = backlog;
         this.use = backlog.use(this::fallBehind);
         this.atEnd = atEnd;
-        out.setOnReadyHandler(this::send);
+        out.setOnReadyHandler(this::sendInTurn);
         out.setOnCancelHandler(this::end);
     }
 
@@ -47,23 +60,48 @@ public final class Feed<T> {
         if (over || complete) {
             return;
         }
-        if (waiting.isEmpty() && out.isReady()) {
-            revisionSent = revision;
-            out.onNext(message);
+        if (waiting.isEmpty() && out.isReady() && sendNow(message, revision)) {
             return;
         }
         int bytes = Messages.bytes(message);
-        CallLimits limits = backlog.limits();
-        // One message alone may be larger.
-        boolean tooFar = !waiting.isEmpty() && (eventsWaiting + events > limits.backlogEventsMax()
-                || bytesWaiting + bytes > limits.backlogBytesMax());
-        if (tooFar || !backlog.keep(message, use)) {
+        while (isTooFar(events, bytes) && out.isReady()) {
+            sendFirst(); // a client that reads must not lose its stream because it waits for its turn
+        }
+        if (over) {
+            return;
+        }
+        if (isTooFar(events, bytes) || !backlog.keep(message, use)) {
             fallBehind();
             return;
         }
         waiting.add(new Waiting<>(message, events, bytes, revision));
         eventsWaiting += events;
         bytesWaiting += bytes;
+        sendInTurn();
+    }
+
+    /** One message alone may be larger than the limits. */
+    private boolean isTooFar(int events, int bytes) {
+        CallLimits limits = backlog.limits();
+        return !waiting.isEmpty() && (eventsWaiting + events > limits.backlogEventsMax()
+                || bytesWaiting + bytes > limits.backlogBytesMax());
+    }
+
+    private boolean sendNow(T message, long revision) {
+        if (turn == null || hasTurn) {
+            send(message, revision);
+            return true;
+        }
+        return turn.tryNow(() -> send(message, revision));
+    }
+
+    /**
+     * Runs {@code more} once, in a turn in which the client is ready for a message. So a slow client needs no
+     * memory for messages that can be built later. It replaces an earlier one that has not run.
+     */
+    public void whenReady(Runnable more) {
+        source = more;
+        sendInTurn();
     }
 
     private void fallBehind() {
@@ -80,7 +118,7 @@ public final class Feed<T> {
     /** Ends the stream successfully after all messages have been sent. */
     public void complete() {
         complete = true;
-        send();
+        sendWaiting();
     }
 
     /** Ends the stream with an error after all messages have been sent. */
@@ -102,14 +140,41 @@ public final class Feed<T> {
         }
     }
 
-    private void send() {
+    private void sendInTurn() {
+        if (turn == null) {
+            sendWaiting();
+        } else if (!awaitsTurn && !over && (source != null || !waiting.isEmpty()) && out.isReady()) {
+            awaitsTurn = true;
+            turn.execute(() -> {
+                awaitsTurn = false;
+                hasTurn = true;
+                sendWaiting();
+                hasTurn = false;
+            });
+        }
+    }
+
+    private void send(T message, long revision) {
+        revisionSent = revision;
+        out.onNext(message);
+    }
+
+    private void sendFirst() {
+        Waiting<T> next = waiting.remove();
+        eventsWaiting -= next.events;
+        bytesWaiting -= next.bytes;
+        backlog.release(next.message, use);
+        send(next.message, next.revision);
+    }
+
+    private void sendWaiting() {
         while (!over && !waiting.isEmpty() && out.isReady()) {
-            Waiting<T> next = waiting.remove();
-            eventsWaiting -= next.events;
-            bytesWaiting -= next.bytes;
-            revisionSent = next.revision;
-            backlog.release(next.message, use);
-            out.onNext(next.message);
+            sendFirst();
+        }
+        Runnable more = source;
+        if (more != null && !over && waiting.isEmpty() && out.isReady()) {
+            source = null;
+            more.run();
         }
         if (!over && complete && waiting.isEmpty()) {
             if (lastError != null) {

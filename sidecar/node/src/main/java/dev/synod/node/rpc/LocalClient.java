@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import dev.synod.node.access.Caller;
+import dev.synod.node.core.Turns;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -26,6 +27,7 @@ public final class LocalClient {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
     private final Map<String, ServerMethodDefinition<?, ?>> methods;
+    private final CommonApi api;
     private final Attributes attributes;
     private final Metadata headers = new Metadata();
     private @Nullable Caller caller;
@@ -36,8 +38,10 @@ public final class LocalClient {
     public static final class Factory {
         private final Map<String, ServerMethodDefinition<?, ?>> ofApplications;
         private final Map<String, ServerMethodDefinition<?, ?>> ofAgents;
+        private final CommonApi api;
 
         public Factory(List<ServerServiceDefinition> services, CommonApi api) {
+            this.api = api;
             ofApplications = methods(services, api, ServedApi.Trust.TOKEN);
             ofAgents = methods(services, api, ServedApi.Trust.CONNECTION);
         }
@@ -59,7 +63,7 @@ public final class LocalClient {
          */
         public LocalClient client(Attributes connection, Metadata headers, @Nullable String authorization) {
             var client = new LocalClient(Connection.isOfAgent(connection) ? ofAgents : ofApplications,
-                    connection);
+                    api, connection);
             client.headers.merge(headers);
             if (authorization != null) {
                 client.headers.discardAll(AUTHORIZATION);
@@ -69,7 +73,9 @@ public final class LocalClient {
         }
     }
 
-    private LocalClient(Map<String, ServerMethodDefinition<?, ?>> methods, Attributes connection) {
+    private LocalClient(Map<String, ServerMethodDefinition<?, ?>> methods, CommonApi api,
+            Attributes connection) {
+        this.api = api;
         this.methods = methods;
         this.attributes = connection.toBuilder().set(ATTRIBUTE, this).build();
     }
@@ -115,6 +121,11 @@ public final class LocalClient {
     /** Checks the token also for the next call. A refusal does not affect the calls after that one. */
     public void checkNextCall() {
         checksNextCall = true;
+    }
+
+    /** Returns a new turn for work outside its calls. Call it after the first call, which identifies it. */
+    public Turns.Turn turn(String namespace) {
+        return api.turn(attributes, headers, Objects.requireNonNullElse(caller, Caller.UNKNOWN), namespace);
     }
 
     /** Whether both clients send the same token. */

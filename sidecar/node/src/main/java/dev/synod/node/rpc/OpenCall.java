@@ -4,6 +4,7 @@ import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.SharedLimit;
+import dev.synod.node.core.Turns;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Contexts;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   says that it may have been applied.
  * </ul>
  */
-final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements CallTurn {
     /** A stream becomes ready again when fewer of its bytes than this are unsent. */
     private static final int READY_BYTES = 4_096;
 
@@ -68,6 +69,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private int cost;
     /** The memory that its request takes until the first answer. */
     private SharedLimit.@Nullable Use held;
+    private Turns.@Nullable Turn turn;
     private boolean headersSent;
     private ByteBudget.@Nullable Waiter waits;
     /** Whether the answer was discarded, so that further messages of the handler are ignored. */
@@ -128,6 +130,17 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
 
     List<Object> client() {
         return client;
+    }
+
+    @Override
+    public Turns.Turn in(String namespace) {
+        if (turn == null) {
+            turn = gate.turn(client, namespace);
+        }
+        if (over) {
+            turn.leave();
+        }
+        return turn;
     }
 
     /** Takes a place under a limit until the call ends; returns false if there is none for it. */
@@ -408,6 +421,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
             if (waits != null) {
                 answers.cancel(waits);
                 waits = null;
+            }
+            if (turn != null) {
+                turn.leave();
             }
             releasePlaces();
             gate.left(this);

@@ -6,7 +6,9 @@ import dev.synod.state.Claimant;
 import dev.synod.state.StateEvent;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The client that receives an answer. Answers contain the keys of the client's own sessions, so that it
@@ -115,16 +117,23 @@ public final class SessionKeyFilter {
         return session == 0 || application == MANY ? 0 : connection.idOf(session, application);
     }
 
-    /** Whether an event affects a session of this client. */
-    public boolean isConcernedBy(List<StateEvent> events) {
+    /** Whether one of these sessions belongs to this client. */
+    boolean hasAnyOf(Set<Long> sessions) {
         if (connection.hadSessions()) {
-            for (StateEvent event : events) {
-                if (own(sessionOf(event)) != 0) {
+            for (long session : sessions) {
+                if (own(session) != 0) {
                     return true;
                 }
             }
         }
         return false;
+    }
+
+    /** The sessions that these events affect. */
+    static Set<Long> sessionsOf(List<StateEvent> events) {
+        Set<Long> sessions = new HashSet<>(2);
+        events.forEach(event -> sessions.add(sessionOf(event)));
+        return sessions;
     }
 
     private static long sessionOf(StateEvent event) {

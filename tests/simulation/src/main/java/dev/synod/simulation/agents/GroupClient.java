@@ -35,6 +35,7 @@ final class GroupClient implements GroupOwner {
     static final String STUCK = "block is reported as stuck";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final int TURN_MILLIS_MAX = 5;
     private static final CallError NO_WATCH =
             new CallError("RESOURCE_EXHAUSTED", "OVERLOADED", "", false, null);
     private static final CallError UNANSWERED =
@@ -219,6 +220,15 @@ final class GroupClient implements GroupOwner {
     @Override
     public PodStanding standing() {
         return pod.standing;
+    }
+
+    @Override
+    public void inTurn(Runnable work) {
+        if (pods.random().chance(0.1)) {
+            after(pods.random().below(TURN_MILLIS_MAX), work);
+        } else {
+            work.run();
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
+import dev.synod.member.Deadlines;
 import dev.synod.member.Failure;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
@@ -57,6 +58,10 @@ public final class CoordinationMember
     /** Passes several events to the member in one step, like a busy event loop. */
     static final String GATHER_EVENTS = "gather-events";
 
+    /** Failpoint: a watch waits for its turn, while the member goes on. */
+    static final String REPORT_LATER = "report-later";
+
+    private static final long REPORT_NANOS = 20_000_000;
     private static final int GATHERED_MAX = 6;
     private static final long GATHER_NANOS = 5_000_000;
     private static final int WAITING_BYTES_MAX = 8 << 20;
@@ -69,6 +74,8 @@ public final class CoordinationMember
     private final MemberEffects effects = new MemberEffects();
     private final List<MemberEvent> inbox = new ArrayList<>();
     private final TreeMap<Long, OfOperator> operators = new TreeMap<>();
+    /** The watches that wait for their turn. */
+    private final Deadlines<Long> reports = new Deadlines<>();
     private @Nullable Member member;
     private @Nullable Frontend frontend;
     private int levelMax = Level.KNOWN;
@@ -220,6 +227,10 @@ public final class CoordinationMember
     public void wake() {
         driver.wake();
         applications.tick();
+        for (Long watch = reports.takeDue(machine.nowNanos()); watch != null;
+                watch = reports.takeDue(machine.nowNanos())) {
+            report(watch);
+        }
         Member running = member;
         if (running != null
                 && machine.nowNanos() >= Math.min(running.nextDeadlineNanos(), gatheredUntilNanos)) {
@@ -379,15 +390,33 @@ public final class CoordinationMember
             }
         }
         effects.claimNotices().forEach(applications::heard);
-        effects.watchNotices().forEach(applications::heard);
+        effects.watchNotices().forEach(this::heard);
         effects.sessionNotices().forEach(applications::heard);
         if (frontend != null) {
             effects.claimNotices().forEach(frontend::heard);
             effects.sessionNotices().forEach(frontend::heard);
-            effects.watchNotices().forEach(frontend::heard);
             effects.partOutput().forEach(output -> frontend.heard((TreeOutput) output));
         }
         effects.partOutput().forEach(output -> applications.trees().heard((TreeOutput) output));
+    }
+
+    private void heard(MemberEffects.WatchNotice notice) {
+        if (!(notice instanceof MemberEffects.WatchNotice.Due)) {
+            applications.heard(notice);
+            if (frontend != null) {
+                frontend.heard(notice);
+            }
+        } else if (machine.buggify(REPORT_LATER)) {
+            reports.add(machine.nowNanos() + REPORT_NANOS, notice.id());
+        } else {
+            report(notice.id());
+        }
+    }
+
+    private void report(long watch) {
+        if (member != null) {
+            member.report(watch).forEach(this::heard);
+        }
     }
 
     private void noteLevel(Member running, WalRecord record) {
@@ -410,7 +439,7 @@ public final class CoordinationMember
         long deadline = running == null || stepping ? Long.MAX_VALUE : running.nextDeadlineNanos();
         deadline = Math.min(deadline, Math.min(gatheredUntilNanos, driver.nextDeadlineNanos()));
         if (running != null) {
-            deadline = Math.min(deadline, applications.nextDeadlineNanos());
+            deadline = Math.min(deadline, Math.min(applications.nextDeadlineNanos(), reports.nextNanos()));
         }
         if (deadline != Long.MAX_VALUE) {
             machine.wakeAt(deadline);

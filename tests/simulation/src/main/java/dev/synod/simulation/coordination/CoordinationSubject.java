@@ -150,6 +150,7 @@ public final class CoordinationSubject implements Subject {
     public List<String> failpoints() {
         List<String> failpoints = new ArrayList<>(Failpoint.ids());
         failpoints.add(CoordinationMember.GATHER_EVENTS);
+        failpoints.add(CoordinationMember.REPORT_LATER);
         return failpoints;
     }
 

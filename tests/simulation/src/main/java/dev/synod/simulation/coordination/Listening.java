@@ -86,6 +86,7 @@ final class Listening {
             case WatchNotice.Changes n -> add(Notice.Kind.CHANGES, n.revision(),
                     target instanceof WatchTarget.Values ? changes(n.events()) : inWords(n.events()));
             case WatchNotice.Bookmark n -> add(Notice.Kind.BOOKMARK, n.revision(), List.of());
+            case WatchNotice.Due n -> throw new IllegalStateException("the process asks for the report");
             case WatchNotice.Reset n -> add(Notice.Kind.RESET, n.revision(), shown(state));
             case WatchNotice.Ended n -> add(
                     n.reason() == Failure.COMPACTED ? Notice.Kind.COMPACTED : Notice.Kind.ENDED, n.current(),

@@ -136,7 +136,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             String name = fields.name(namespace, "name", request.getName());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency, state -> {
+            return calls.read(fields, consistency, state -> {
                 var response = GetLeaderResponse.newBuilder().setRevision(state.revision());
                 Leader leader = state.election(name).leader();
                 if (leader != null) {
@@ -155,7 +155,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             String name = fields.name(namespace, "name", request.getName());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency, state -> ListCandidatesResponse.newBuilder()
+            return calls.read(fields, consistency, state -> ListCandidatesResponse.newBuilder()
                     .setElection(Views.election(namespace, state.election(name), state, fields.keyFilter(),
                             true))
                     .setRevision(state.revision())
@@ -173,7 +173,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             KeyRange rest = fields.rest(range, fields.page(request.getPageToken(), listed));
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency, state -> elections(state, namespace, rest, size, listed,
+            return calls.read(fields, consistency, state -> elections(state, namespace, rest, size, listed,
                     fields.keyFilter()));
         });
     }
@@ -203,7 +203,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.OfElection(name), new ElectionWords(namespace, name),
-                    fields.keyFilter(), bookmarks);
+                    fields, bookmarks);
         });
     }
 

@@ -14,12 +14,12 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.GroupMessages;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.state.Copies;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
-import java.util.List;
 
 /** The service that shows groups. Their replicas run in streams of {@code Hold}. */
 final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
@@ -29,6 +29,8 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     private final Coordinator coordinator;
     private final UnaryCalls calls;
     private final Backlog backlog;
+    /** By the index at which the watches became due, and the name of the group. */
+    private final Copies<String, WatchGroupResponse> views = new Copies<>();
 
     GroupService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
         this.coordinator = coordinator;
@@ -41,7 +43,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
         calls.answer(out, fields -> {
             String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
             fields.check();
-            return calls.read(Consistency.linearizable(), state -> GetGroupResponse.newBuilder()
+            return calls.read(fields, Consistency.linearizable(), state -> GetGroupResponse.newBuilder()
                     .setGroup(GroupMessages.read(state, name, request.getName()))
                     .setRevision(state.revision()).build());
         });
@@ -57,7 +59,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
             int size = fields.pageSize(request.getPageSize());
             Page page = fields.page(request.getPageToken(), "groups " + prefix);
             fields.check();
-            return calls.read(Consistency.linearizable(),
+            return calls.read(fields, Consistency.linearizable(),
                     state -> page(state, prefix, page == null ? "" : page.after(), size));
         });
     }
@@ -92,18 +94,24 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
             String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
-            return new Watch.Plan<>(new WatchTarget.OfGroup(name), new GroupWords(name, backlog),
-                    fields.keyFilter(), bookmarks);
+            return new Watch.Plan<>(new WatchTarget.OfGroup(name), new GroupWords(name, views),
+                    fields, bookmarks);
         });
     }
 
-    /** The messages of a watch of one group. All its watches share the message of one state. */
-    private record GroupWords(String name, Backlog backlog) implements Watch.Words<WatchGroupResponse> {
+    /** The messages of a watch of one group. The watches that became due together share one. */
+    private record GroupWords(String name, Copies<String, WatchGroupResponse> views)
+            implements Watch.Words<WatchGroupResponse> {
         @Override
         public WatchGroupResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
-            return backlog.worded(this, state.appliedIndex(), List.of(), () -> WatchGroupResponse.newBuilder()
-                    .setGroup(GroupMessages.read(state, name, Namespace.of(name).shown(name)))
-                    .setRevision(revision).build());
+            return WatchGroupResponse.newBuilder().setRevision(revision)
+                    .setGroup(GroupMessages.read(state, name, Namespace.of(name).shown(name))).build();
+        }
+
+        @Override
+        public WatchGroupResponse due(StateMachine state, long index, long revision,
+                SessionKeyFilter keyFilter) {
+            return views.share(index + " " + name, () -> started(state, revision, keyFilter));
         }
 
         @Override

@@ -54,7 +54,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             String listed = "jobs " + range;
             KeyRange rest = fields.rest(range, fields.page(request.getPageToken(), listed));
             fields.check();
-            return calls.read(Consistency.linearizable(),
+            return calls.read(fields, Consistency.linearizable(),
                     state -> page(state, namespace, rest, size, listed));
         });
     }
@@ -94,7 +94,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
         calls.answer(out, fields -> {
             String key = key(fields, fields.namespace(request.getNamespace()), "name", request.getName());
             fields.check();
-            return change(key, (jobs, value) -> {
+            return change(fields, key, (jobs, value) -> {
                 JobRecord record = value == null ? JobRecord.NONE : StoredJobs.record(value);
                 boolean existed = record == null || record.exists();
                 return new Change<>(existed, record == null ? null : record.deleted(jobs.nowSeconds()),
@@ -115,7 +115,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             String listed = "idle jobs %s %s".formatted(prefix, request.getAllNamespaces());
             Page page = fields.page(request.getPageToken(), listed);
             fields.check();
-            return decide(TRIES_MAX, state -> {
+            return decide(fields, TRIES_MAX, state -> {
                 var jobs = new StoredJobs(state);
                 List<String> prefixes = request.getAllNamespaces()
                         ? jobs.keyPrefixes("").stream().map(each -> each + request.getPrefix()).toList()
@@ -146,7 +146,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                 fields.invalid("planned", "is invalid; allowed: whole seconds in the years 1 to 9999");
             }
             fields.check();
-            return change(key, (jobs, value) -> {
+            return change(fields, key, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
                     throw Errors.jobNotFound(name, namespace.name());
@@ -196,9 +196,9 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
 
     private record Decided<T>(Change<T> change, List<KeyValue> values, long revision) {}
 
-    private <T> CompletableFuture<T> change(String key,
+    private <T> CompletableFuture<T> change(RequestFields fields, String key,
             BiFunction<StoredJobs, @Nullable KeyValue, Change<T>> decision) {
-        return decide(TRIES_MAX, state -> {
+        return decide(fields, TRIES_MAX, state -> {
             var jobs = new StoredJobs(state);
             List<KeyValue> found = jobs.values(KeyRange.of(key), 1);
             KeyValue value = found.isEmpty() ? null : found.getFirst();
@@ -207,8 +207,9 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     }
 
     /** Reads values, and changes them on the condition that nobody else has done so meanwhile. */
-    private <T> CompletableFuture<T> decide(int triesLeft, Function<StateMachine, Decided<T>> decision) {
-        return calls.read(Consistency.linearizable(), decision).thenCompose(decided -> {
+    private <T> CompletableFuture<T> decide(RequestFields fields, int triesLeft,
+            Function<StateMachine, Decided<T>> decision) {
+        return calls.read(fields, Consistency.linearizable(), decision).thenCompose(decided -> {
             Change<T> change = decided.change;
             if (!change.isNeeded || decided.values.isEmpty()) {
                 return CompletableFuture.completedFuture(change.response.apply(decided.revision));
@@ -222,7 +223,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                         if (triesLeft == 1) {
                             throw Errors.jobChanged();
                         }
-                        return decide(triesLeft - 1, decision);
+                        return decide(fields, triesLeft - 1, decision);
                     });
         });
     }

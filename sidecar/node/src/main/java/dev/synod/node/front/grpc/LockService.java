@@ -241,7 +241,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             String name = fields.name(namespace, "name", request.getName());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency, state -> GetLockResponse.newBuilder()
+            return calls.read(fields, consistency, state -> GetLockResponse.newBuilder()
                     .setLock(Views.lock(namespace, state.lock(name), state, fields.keyFilter()))
                     .setRevision(state.revision())
                     .build());
@@ -258,7 +258,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             KeyRange rest = fields.rest(range, fields.page(request.getPageToken(), listed));
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency,
+            return calls.read(fields, consistency,
                     state -> locks(state, namespace, rest, size, listed, fields.keyFilter()));
         });
     }
@@ -314,7 +314,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.OfLock(name), new LockWords(namespace, name),
-                    fields.keyFilter(), bookmarks);
+                    fields, bookmarks);
         });
     }
 

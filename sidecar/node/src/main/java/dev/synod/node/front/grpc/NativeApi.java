@@ -8,7 +8,6 @@ import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Methods;
 import dev.synod.node.rpc.ServedApi;
-import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.SidecarStatus;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
@@ -41,8 +40,9 @@ public final class NativeApi implements ServedApi {
     public NativeApi(Coordinator coordinator, ApiSettings settings, BooleanSupplier ready,
             Predicate<UUID> connected, Function<UUID, String> slowness, ScheduledExecutorService eventLoop) {
         this.settings = settings;
-        this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, this::keyFilter);
         this.common = new CommonApi(settings, ready, eventLoop);
+        this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, common::keyFilter,
+                common::turn);
         this.attachments = new AttachedSessions(coordinator, calls, common.linger(), eventLoop);
         Backlog backlog = common.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
@@ -60,10 +60,6 @@ public final class NativeApi implements ServedApi {
 
     private long attached(long session) {
         return attachments.numberOf(session);
-    }
-
-    private SessionKeyFilter keyFilter() {
-        return common.keyFilter();
     }
 
     @Override

@@ -51,7 +51,7 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
             Duration timeout = Collections.min(List.of(CONFIRMATION_MAX, calls.timeout().dividedBy(2)));
             return coordinator.read(Consistency.linearizable(), timeout, state -> true)
                     .exceptionally(failure -> false)
-                    .thenCompose(confirmed -> coordinator.read(Consistency.stale(), timeout,
+                    .thenCompose(confirmed -> coordinator.read(Consistency.stale(), timeout, fields.turn(),
                             state -> overview(rights, prefix).setConfirmed(confirmed).build()));
         });
     }

@@ -6,6 +6,8 @@ import com.google.rpc.BadRequest;
 import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.member.Consistency;
+import dev.synod.node.core.Turns;
+import dev.synod.node.rpc.CallTurn;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
@@ -39,9 +41,11 @@ final class RequestFields {
     private final SessionIds sessions;
     private final Map<Long, Long> found;
     private final SessionKeyFilter keyFilter;
+    private final CallTurn turn;
     private final List<BadRequest.FieldViolation> wrong = new ArrayList<>();
     /** Ids of sessions that must be looked up in the state. */
     private @Nullable Set<Long> unknown;
+    private Namespace named = Namespace.DEFAULT;
     private ErrorReason reason = ErrorReason.ERROR_REASON_UNSPECIFIED;
 
     /**
@@ -50,7 +54,8 @@ final class RequestFields {
      * @param found the result of {@link SessionIds#find} for the sessions in the request
      * @param keyFilter that of the client
      */
-    RequestFields(SessionIds sessions, Map<Long, Long> found, SessionKeyFilter keyFilter) {
+    RequestFields(SessionIds sessions, Map<Long, Long> found, SessionKeyFilter keyFilter, CallTurn turn) {
+        this.turn = turn;
         this.sessions = sessions;
         this.found = found;
         this.keyFilter = keyFilter;
@@ -59,6 +64,11 @@ final class RequestFields {
     /** The client of the request. */
     SessionKeyFilter keyFilter() {
         return keyFilter;
+    }
+
+    /** The turn of the call, in the namespace that the request has named. */
+    Turns.Turn turn() {
+        return turn.in(named.name());
     }
 
     /**
@@ -109,7 +119,8 @@ final class RequestFields {
                             .formatted(name, Limits.NAME_BYTES_MAX));
             return Namespace.DEFAULT;
         }
-        return new Namespace(name);
+        named = new Namespace(name);
+        return named;
     }
 
     /** Reads a name in a namespace, and returns its stored form. */

@@ -114,7 +114,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             long id = fields.natural("session_id", request.getSessionId());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            return calls.read(consistency, state -> {
+            return calls.read(fields, consistency, state -> {
                 Session session = state.session(SessionKey.isKey(id) ? state.sessionWithKey(id) : id);
                 if (session == null) {
                     throw Errors.sessionNotFound(id);
@@ -136,7 +136,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             long after = page == null ? 0 : Page.number(page.after());
-            return calls.read(consistency, state -> sessions(state, after, size, fields.keyFilter()));
+            return calls.read(fields, consistency, state -> sessions(state, after, size, fields.keyFilter()));
         });
     }
 

@@ -5,6 +5,7 @@ import dev.synod.member.Consistency;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.RequestFailedException;
 import dev.synod.node.rpc.CallDeadline;
+import dev.synod.node.rpc.CallTurn;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
@@ -34,15 +35,18 @@ public final class UnaryCalls {
     private final Duration unaryTimeout;
     private final SessionIds sessions;
     private final Supplier<SessionKeyFilter> keyFilter;
+    private final Supplier<CallTurn> turn;
 
     /**
      * Creates an object that passes calls to {@code coordinator}.
      *
      * @param attached see {@link SessionIds}
      * @param keyFilter that of the client whose call is being handled
+     * @param turn that of this call
      */
     UnaryCalls(Coordinator coordinator, Duration unaryTimeout, LongUnaryOperator attached,
-            Supplier<SessionKeyFilter> keyFilter) {
+            Supplier<SessionKeyFilter> keyFilter, Supplier<CallTurn> turn) {
+        this.turn = turn;
         this.coordinator = coordinator;
         this.unaryTimeout = unaryTimeout;
         this.sessions = new SessionIds(this, attached);
@@ -51,7 +55,7 @@ public final class UnaryCalls {
 
     /** The fields of the current call, which does not act for a session. */
     RequestFields fields() {
-        return new RequestFields(sessions, Map.of(), keyFilter.get());
+        return new RequestFields(sessions, Map.of(), keyFilter.get(), turn.get());
     }
 
     /** The client of the call that is being handled. */
@@ -88,16 +92,18 @@ public final class UnaryCalls {
      */
     <T extends @Nullable Object> CompletableFuture<T> ask(
             Function<RequestFields, CompletableFuture<T>> question) {
-        return ask(question, Map.of(), keyFilter.get());
+        SessionKeyFilter client = keyFilter.get();
+        CallTurn own = turn.get();
+        return ask(question, Map.of(), found -> new RequestFields(sessions, found, client, own));
     }
 
     private <T extends @Nullable Object> CompletableFuture<T> ask(
             Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found,
-            SessionKeyFilter client) {
+            Function<Map<Long, Long>, RequestFields> fields) {
         try {
-            return question.apply(new RequestFields(sessions, found, client));
+            return question.apply(fields.apply(found));
         } catch (UnknownSessionsException e) {
-            return later(question, found, e.ids(), client);
+            return later(question, found, e.ids(), fields);
         } catch (StatusRuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -105,7 +111,7 @@ public final class UnaryCalls {
 
     private <T extends @Nullable Object> CompletableFuture<T> later(
             Function<RequestFields, CompletableFuture<T>> question, Map<Long, Long> found, Set<Long> unknown,
-            SessionKeyFilter client) {
+            Function<Map<Long, Long>, RequestFields> fields) {
         var result = new CompletableFuture<T>();
         Context context = Context.current();
         // The lookup outlives a cancelled call, and must not keep its request, which is no longer counted.
@@ -121,7 +127,7 @@ public final class UnaryCalls {
                 return;
             }
             more.putAll(found);
-            context.run(() -> pass(ask(asked, more, client), result));
+            context.run(() -> pass(ask(asked, more, fields), result));
         });
         return result;
     }
@@ -167,9 +173,15 @@ public final class UnaryCalls {
                 .thenApply(answer -> response.apply(replied(answer, command)));
     }
 
-    /** Reads the state with {@code query}, which may throw a status. */
+    /** Reads a few items with {@code query}, which may throw a status. */
     <T> CompletableFuture<T> read(Consistency consistency, Function<StateMachine, T> query) {
         return coordinator.read(consistency, timeout(), query);
+    }
+
+    /** Reads the state in the turn of the client, which chooses how much that is. */
+    <T> CompletableFuture<T> read(RequestFields fields, Consistency consistency,
+            Function<StateMachine, T> query) {
+        return coordinator.read(consistency, timeout(), fields.turn(), query);
     }
 
     /** The newest revision that this member has applied; 0 if it does not answer. */

@@ -62,7 +62,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             var wanted = new Operation.Range(KeyRange.of(key), 1, false);
-            return calls.read(consistency, state -> {
+            return calls.read(fields, consistency, state -> {
                 Reply.Ranged ranged = ranged(state, wanted, revision);
                 var response = GetValueResponse.newBuilder().setRevision(ranged.revision());
                 for (KeyValue value : ranged.found().values()) {
@@ -95,7 +95,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             fields.check();
             var wanted = new Operation.Range(rest, size, request.getKeysOnly());
             long revision = page == null ? asked : page.revision();
-            return calls.read(consistency, state -> values(
+            return calls.read(fields, consistency, state -> values(
                     namespace, ranged(state, wanted, revision), listed, fields.keyFilter()));
         });
     }
@@ -252,7 +252,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             return new Watch.Plan<>(new WatchTarget.Values(range, from), new ValueWords(namespace),
-                    fields.keyFilter(), bookmarks);
+                    fields, bookmarks);
         });
     }
 

@@ -25,6 +25,11 @@ final class Watch<T extends MessageLite> {
         /** The first message, and the first one after a gap. */
         T started(StateMachine state, long revision, SessionKeyFilter keyFilter);
 
+        /** The same for a watch that became due at this index of the log. */
+        default T due(StateMachine state, long index, long revision, SessionKeyFilter keyFilter) {
+            return started(state, revision, keyFilter);
+        }
+
         /** A message with changes. */
         T changes(StateMachine state, long revision, Iterable<StateEvent> events, SessionKeyFilter keyFilter);
 
@@ -37,7 +42,7 @@ final class Watch<T extends MessageLite> {
      *
      * @param bookmarkInterval the shortest time between two bookmarks
      */
-    record Plan<T>(WatchTarget target, Words<T> words, SessionKeyFilter keyFilter,
+    record Plan<T>(WatchTarget target, Words<T> words, RequestFields fields,
             Duration bookmarkInterval) {}
 
     /**
@@ -48,19 +53,22 @@ final class Watch<T extends MessageLite> {
 
     private final Feed<T> feed;
     private final Backlog backlog;
+    private final Coordinator coordinator;
     private final Words<T> words;
     private final SessionKeyFilter keyFilter;
     private final long bookmarkNanos;
     private long bookmarkedNanos = System.nanoTime();
     private long sentRevision;
+    private long dueIndex;
     private Coordinator.@Nullable Registration registration;
     private boolean over;
 
-    private Watch(ServerCallStreamObserver<T> out, Backlog backlog, Plan<T> plan) {
-        this.feed = new Feed<>(out, backlog, this::close);
+    private Watch(ServerCallStreamObserver<T> out, Backlog backlog, Coordinator coordinator, Plan<T> plan) {
+        this.coordinator = coordinator;
+        this.feed = new Feed<>(out, backlog, plan.fields.turn(), this::close);
         this.backlog = backlog;
         this.words = plan.words;
-        this.keyFilter = plan.keyFilter;
+        this.keyFilter = plan.fields.keyFilter();
         this.bookmarkNanos = plan.bookmarkInterval.toNanos();
         if (plan.target instanceof WatchTarget.Values values && values.from() > 0) {
             bookmarkedNanos -= bookmarkNanos; // the first bookmark marks the end of the history
@@ -77,7 +85,7 @@ final class Watch<T extends MessageLite> {
             out.onError(e);
             return;
         }
-        var watch = new Watch<T>(out, backlog, planned);
+        var watch = new Watch<T>(out, backlog, coordinator, planned);
         watch.registration = coordinator.watch(planned.target, watch::hear);
         if (watch.over) {
             watch.registration.close();
@@ -93,14 +101,20 @@ final class Watch<T extends MessageLite> {
         }
         sentRevision = state.revision();
         switch (notice) {
-            case WatchNotice.Started n ->
-                    feed.add(words.started(state, n.revision(), keyFilter), 1, n.revision());
+            case WatchNotice.Due n -> {
+                dueIndex = state.appliedIndex();
+                feed.whenReady(() -> coordinator.report(n.id()));
+            }
+            case WatchNotice.Started n -> show(state, n.revision());
             case WatchNotice.Changes n -> feed.add(changes(state, n), n.events().size(), n.revision());
             case WatchNotice.Bookmark n -> feed.addIfIdle(words.bookmark(n.revision()), n.revision());
-            case WatchNotice.Reset n ->
-                    feed.add(words.started(state, n.revision(), keyFilter), 1, n.revision());
+            case WatchNotice.Reset n -> show(state, n.revision());
             case WatchNotice.Ended n -> feed.fail(ended(n.reason(), n.current()));
         }
+    }
+
+    private void show(StateMachine state, long revision) {
+        feed.add(words.due(state, dueIndex, revision, keyFilter), 1, revision);
     }
 
     private boolean isDue(WatchNotice.Bookmark bookmark) {
@@ -108,12 +122,9 @@ final class Watch<T extends MessageLite> {
                 || bookmark.revision() - sentRevision >= REVISIONS_WITHOUT_BOOKMARK_MAX;
     }
 
-    /** Builds a message with changes. Clients share it if the changes affect none of their own sessions. */
     private T changes(StateMachine state, WatchNotice.Changes notice) {
-        Supplier<T> made = () -> words.changes(state, notice.revision(), notice.events(), keyFilter);
-        return keyFilter.isConcernedBy(notice.events())
-                ? made.get()
-                : backlog.worded(words, notice.revision(), notice.events(), made);
+        return backlog.worded(words, notice.revision(), notice.events(), keyFilter,
+                () -> words.changes(state, notice.revision(), notice.events(), keyFilter));
     }
 
     private static StatusRuntimeException ended(Failure reason, long current) {

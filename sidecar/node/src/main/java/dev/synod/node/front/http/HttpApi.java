@@ -61,7 +61,7 @@ public final class HttpApi {
         this.routes = new Routes(api, new Services(api, ServedApi.Trust.TOKEN, attributes));
         this.probes = new Routes(api, new Services(api, ServedApi.Trust.PROBE, attributes));
         this.streams = new StreamConnection.Api(new LocalClient.Factory(api.services(), api.common()),
-                api.transportFilter());
+                api.transportFilter(), new SharedJson());
     }
 
     /**

@@ -24,7 +24,7 @@ abstract sealed class StreamConnection extends ChannelInboundHandlerAdapter
     final LocalClient client;
 
     /** The native API for streams. */
-    record Api(LocalClient.Factory clients, ServerTransportFilter connections) {}
+    record Api(LocalClient.Factory clients, ServerTransportFilter connections, SharedJson json) {}
 
     StreamConnection(Api api, Channel channel, Metadata headers, @Nullable String authorization) {
         Attributes attributes = api.connections().transportReady(ApplicationSocket.on(channel));

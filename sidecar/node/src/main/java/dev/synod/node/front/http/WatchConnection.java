@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.ListValuesRequest;
@@ -15,6 +16,7 @@ import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.node.core.Turns;
 import dev.synod.node.rpc.LocalStream;
 import dev.synod.node.rpc.Resumption;
 import io.grpc.Metadata;
@@ -57,6 +59,8 @@ final class WatchConnection extends StreamConnection {
     private final String startRevision;
     private final @Nullable Route route;
     private final BodyMemory memory;
+    private final SharedJson shared;
+    private Turns.@Nullable Turn turn;
     private @Nullable LocalStream<?, ?> call;
     /** Runs when the current line has been sent. */
     private @Nullable Runnable afterLine;
@@ -87,6 +91,7 @@ final class WatchConnection extends StreamConnection {
                 request.query().containsKey("start_revision") ? request.parameter("start_revision") : "0";
         this.route = Route.of(request);
         this.memory = memory;
+        this.shared = api.json();
     }
 
     @Override
@@ -264,8 +269,8 @@ final class WatchConnection extends StreamConnection {
                     Unpooled.wrappedBuffer(text(line, first, end).getBytes(StandardCharsets.UTF_8)));
             channel.writeAndFlush(piece).addListener(written -> {
                 if (written.isSuccess()) {
-                    // Later, so that other connections get their turn, and the call is not entered again.
-                    channel.eventLoop().execute(() -> sent(line, end));
+                    // Later, so that the call is not entered again.
+                    channel.eventLoop().execute(() -> inTurn(() -> sent(line, end)));
                 } else {
                     channel.close();
                 }
@@ -273,10 +278,19 @@ final class WatchConnection extends StreamConnection {
         });
     }
 
-    private static String text(Line line, int first, int end) {
+    private void inTurn(Runnable work) {
+        if (turn == null) {
+            turn = client.turn(namespace);
+        }
+        turn.execute(work);
+    }
+
+    private String text(Line line, int first, int end) {
         var text = new StringBuilder(first == 0 ? line.start() : "");
         for (int i = first; i < end; i++) {
-            text.append(line.before(i)).append(Json.of(line.items().get(i)));
+            Message item = line.items().get(i);
+            text.append(line.before(i))
+                    .append(item instanceof GroupReplica ? shared.of(item) : Json.of(item));
         }
         return text.append(end == line.items().size() ? line.end() : "").toString();
     }
@@ -305,6 +319,9 @@ final class WatchConnection extends StreamConnection {
     public void channelInactive(ChannelHandlerContext context) {
         if (call != null) {
             call.cancel();
+        }
+        if (turn != null) {
+            turn.leave();
         }
         memory.leave();
     }
