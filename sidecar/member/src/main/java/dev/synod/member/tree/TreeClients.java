@@ -124,8 +124,7 @@ final class TreeClients implements TreeWatches.Listener {
     private final Deadlines<Connection> checks = new Deadlines<>();
     /** Connections whose output is held. */
     private final TreeMap<Long, Connection> held = new TreeMap<>();
-    /** Connections with new requests. */
-    private final TreeSet<Long> ready = new TreeSet<>();
+    private final TreeTurns ready = new TreeTurns();
     /** Connections with changes that have to be proposed again. */
     private final TreeSet<Long> repeating = new TreeSet<>();
     /** Revision of the change whose watches fire. */
@@ -157,7 +156,7 @@ final class TreeClients implements TreeWatches.Listener {
                 return host.nowNanos(); // its session was confirmed at the end of the step
             }
         }
-        return checks.nextNanos();
+        return ready.isEmpty() ? checks.nextNanos() : host.nowNanos();
     }
 
     // ---- connections --------------------------------------------------------------------------------------
@@ -342,7 +341,8 @@ final class TreeClients implements TreeWatches.Listener {
                 }
             }
         }
-        for (long id : takeAll(ready)) {
+        ready.beginStep();
+        for (Long id = ready.next(); id != null; id = ready.next()) {
             Connection connection = connections.get(id);
             if (connection != null) {
                 run(connection);
@@ -381,6 +381,10 @@ final class TreeClients implements TreeWatches.Listener {
             if (next == null) {
                 return;
             }
+            if (ready.isStepFull()) {
+                ready.add(connection.id);
+                return;
+            }
             if (next.request() instanceof TreeRequest.Change) {
                 if (connection.writes.isFull()) {
                     return;
@@ -389,23 +393,13 @@ final class TreeClients implements TreeWatches.Listener {
             } else if (connection.writes.isEmpty()) {
                 connection.queue.remove();
                 carryOut(connection, next);
-            } else if (isAnsweredAtOnce(next.request())) {
+            } else if (TreeTurns.isAnsweredAtOnce(next.request())) {
                 connection.queue.remove();
                 connection.writes.follow(next);
             } else {
                 return;
             }
         }
-    }
-
-    /** Whether later changes may be proposed before it is answered. */
-    private static boolean isAnsweredAtOnce(TreeRequest request) {
-        return switch (request) {
-            case TreeRequest.Sync r -> false;
-            case TreeRequest.CloseSession r -> false;
-            case TreeRequest.Settled r -> !r.hangsUp();
-            default -> true;
-        };
     }
 
     private void carryOut(Connection connection, Asked asked) {
@@ -481,6 +475,7 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     private void answer(Connection connection, TreeAnswer answer) {
+        ready.count(answer);
         send(connection, new TreeOutput.Answered(connection.id, host.state().revision(), answer));
     }
 

@@ -45,8 +45,13 @@ final class TreeClient {
 
     void ask(TreeRequest... requests) {
         for (TreeRequest request : requests) {
-            node.step(new TreeInput.Asked(connection, List.of(), request, 100));
+            node.step(asking(request));
         }
+    }
+
+    /** An event for a test that passes several in one step. */
+    MemberEvent asking(TreeRequest request) {
+        return new TreeInput.Asked(connection, List.of(), request, 100);
     }
 
     void reads() {
