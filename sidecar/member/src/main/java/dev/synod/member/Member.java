@@ -450,6 +450,11 @@ public final class Member {
         return levels.supported();
     }
 
+    /** Whether another member has recently said that it does not support this level. */
+    public boolean hasPeerBelow(int level) {
+        return state().level() < level && levels.hasPeerBelow(level);
+    }
+
     /** Until this member raises the level by itself; {@link Long#MAX_VALUE} when it does not. */
     public long raisesLevelAfterNanos() {
         return levels.raisesAfterNanos();

@@ -36,6 +36,19 @@ final class LevelsTest {
     }
 
     @Test
+    void onlyAMemberThatSaysSoCountsAsTooOld() {
+        Cluster cluster = new Cluster(3, number -> knowing(number == 3 ? 5 : 6, Limits.STATE_BYTES_MAX));
+        cluster.pass(3_000);
+        assertThat(cluster.node(1).member.hasPeerBelow(6)).isTrue();
+        assertThat(cluster.node(1).member.hasPeerBelow(5)).isFalse();
+
+        cluster.cut(cluster.node(3));
+        cluster.pass(10_000);
+
+        assertThat(cluster.node(1).member.hasPeerBelow(6)).isFalse();
+    }
+
+    @Test
     void aNewClusterStartsAtTheHighestLevelWhateverItsApplicationsWriteAtOnce() {
         for (int members : List.of(1, 3, 5)) {
             Cluster cluster = new Cluster(members, knowing(Level.KNOWN, Limits.STATE_BYTES_MAX));

@@ -181,6 +181,11 @@ public final class Node implements Running {
         return host.coordinator();
     }
 
+    /** Passes a frame to the member as if a peer had sent it. */
+    void received(byte[] frame) {
+        runtime.loop().execute(() -> host.loop().received(frame));
+    }
+
     @Override
     public Metrics metrics() {
         return metrics;
