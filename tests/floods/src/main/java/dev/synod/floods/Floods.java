@@ -17,7 +17,8 @@ public final class Floods {
     private static final int VALUE_BYTES = Integer.getInteger("floods.valueBytes", STATE_MIB * 512);
     private static final List<Flood> ALL = Stream
             .of(ConnectionFloods.all(), WaitFloods.all(), OpenCallFloods.all(),
-                    ValueFloods.all(), ValueFloods.filling(), List.of(FullState.flood(VALUE_BYTES)))
+                    ValueFloods.all(), GroupFloods.all(), List.of(LargeWork.flood()), ValueFloods.filling(),
+                    List.of(FullState.flood(VALUE_BYTES)))
             .flatMap(List::stream).toList();
     /** How long the members are observed after a flood, because its effects may still end them. */
     private static final long AFTER_SECONDS = 2;
@@ -128,6 +129,7 @@ public final class Floods {
                 Math.round(seen.mostMib()) + " MiB", seconds(seen.unrenewed()), seconds(seen.slowestLive()),
                 stood ? "ok" : "FAILED",
                 result.tally().refused() + (stood ? "" : "; " + String.join("; ", result.wrong())));
+        result.tally().notes().forEach(line -> System.out.println("    " + line));
     }
 
     private static String seconds(Duration time) {

@@ -64,6 +64,18 @@ final class Members implements AutoCloseable {
         return hasAgent ? flooded.getLast() : leader();
     }
 
+    boolean hasAgent() {
+        return hasAgent;
+    }
+
+    /** Starts a further agent, whose memory is not limited. The caller closes it. */
+    SidecarProcess furtherAgent(String name) throws IOException {
+        var agent = new SidecarProcess(distribution, work.resolve("cluster-" + clusters).resolve(name),
+                credentials, SidecarProcess.agentFlags(members()));
+        agent.start(new Distribution.Start.Sized(stateMib));
+        return agent;
+    }
+
     /** Whether the kernel limits the memory of the members. */
     boolean capped() {
         return !cgroups.isEmpty();

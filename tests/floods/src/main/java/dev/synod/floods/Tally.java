@@ -4,9 +4,11 @@ import com.google.rpc.ErrorInfo;
 import dev.synod.client.CoordinationException;
 import dev.synod.node.rpc.Errors;
 import io.grpc.StatusRuntimeException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Tally {
     private final AtomicInteger taken = new AtomicInteger();
     private final Map<String, Integer> refused = new TreeMap<>();
+    private final List<String> notes = new CopyOnWriteArrayList<>();
     private volatile @Nullable String problem;
 
     /** Counts a correct answer. */
@@ -56,6 +59,15 @@ final class Tally {
     @Nullable
     String problem() {
         return problem;
+    }
+
+    /** Adds a line of figures, which is printed below the result. */
+    void note(String line) {
+        notes.add(line);
+    }
+
+    List<String> notes() {
+        return notes;
     }
 
     int taken() {
