@@ -40,8 +40,9 @@ final class StandingScenario extends InstalledScenario {
         awaitRollouts();
     }
 
+    /** With their own requests, the pods of three stopped rollouts and a Job do not fit on two cores. */
     private void apply(String manifest) {
-        type(withInput(KUBECTL + "apply -f -", manifest));
+        type(withInput(KUBECTL + "apply -f -", manifest.replace("cpu: 100m", "cpu: 50m")));
     }
 
     private void awaitRollouts() {
