@@ -84,7 +84,7 @@ public final class Group {
     private static com.google.protobuf.Duration checked(String setting, Duration time, int hoursMax) {
         if (time.isNegative() || time.compareTo(Duration.ofHours(hoursMax)) > 0) {
             throw new IllegalArgumentException(
-                    "%s is %s s; allowed: 0 to %s h".formatted(setting, time.toSeconds(), hoursMax));
+                    "%s is %s; allowed: 0 to %s h".formatted(setting, time, hoursMax));
         }
         return Times.proto(time.toNanos());
     }
