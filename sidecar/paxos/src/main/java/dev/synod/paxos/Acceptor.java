@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A voter does not answer a Prepare while it takes a snapshot that the candidate needs. While its promise
  * waits for the disk, it answers a repeated Prepare with a HeartbeatAck, which is not a vote. It then also
- * acknowledges the heartbeats of the previous leader, and ignores its entries without a Nack.
+ * acknowledges the heartbeats of the previous leader and learns its decisions from them, but ignores its
+ * entries without a Nack.
  */
 final class Acceptor {
     private final Core core;
@@ -410,6 +411,8 @@ final class Acceptor {
             core.contact.hear(from);
             core.leader = from;
             core.send(from, new Message.HeartbeatAck(heartbeat.ballot(), heartbeat.readSequence()));
+            // Otherwise it would lag until its disk returns, and its sessions could lose their guarantees.
+            advanceDecided(heartbeat.ballot(), heartbeat.decided());
             return;
         }
         if (!promisedExactly(from, heartbeat.ballot())

@@ -47,6 +47,7 @@ final class PinnedSeedsTest {
                     0x3ced16b263, safety=40s offered=67 frameBytes=262144 chunkBytes=131072 \
                     segmentBytes=1048576 snapshotEvery=100 historyRevisions=50 oldStarts=0 levelAfter=2s, \
                     coordination, the reference set the clock of the tree with a refused command
+                    0x4c4c7c, members=5, slowness, voters with waiting promises missed the last decision
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
