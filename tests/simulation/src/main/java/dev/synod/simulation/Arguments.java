@@ -48,6 +48,8 @@ final class Arguments {
                                    starved members), minority (members that stay bad), reach (DNS and
                                    links of agents fail), jobs (HTTP jobs), groups (a group under all
                                    faults) or balance (the moves of shards). By default, the seed decides
+              --each N             with --seeds: then add seeds until each subject has had N. From 200 on,
+                                   a subject fails if it never had one of its faults or effects
               --from X             first seed of a batch (default: random, with --mutants 1)
               --knobs 'K=V ...'    use these parameters instead of those of the seed
               --faults FILE        with --seed: use the faults in FILE, one per line, instead of random ones
@@ -77,6 +79,8 @@ final class Arguments {
             failed, and 64 if the command line is invalid.
             """;
 
+    private static final long EACH_MAX = 100_000;
+
     private Mode mode = Mode.HELP;
     @Option(names = {"--help", "-h"}, usageHelp = true) private boolean help;
     @Option(names = "--seconds", converter = Positive.class) private long seconds;
@@ -88,6 +92,7 @@ final class Arguments {
     @Option(names = "--hashes") private boolean hashes;
 
     @Option(names = "--subject") private @Nullable SubjectKind subject;
+    @Option(names = "--each", converter = Positive.class) private long each;
     @Option(names = "--from", converter = Seed.class) private @Nullable Long from;
     @Option(names = "--knobs") private String knobs = "";
     @Option(names = "--faults") private @Nullable String faultsFile;
@@ -215,6 +220,8 @@ final class Arguments {
         require(mode != Mode.REPLAY || (seconds == 0 && seeds == 0 && from == null),
                 "--seed runs one seed; it cannot be used with --seconds, --seeds or --from");
         require(seconds == 0 || mode == Mode.BATCH, "--seconds can only be used with new seeds");
+        require(each == 0 || (mode == Mode.BATCH && seeds > 0), "--each needs --seeds, and no other mode");
+        require(each <= EACH_MAX, "--each is " + each + "; allowed: 1 to " + EACH_MAX);
         require(subject == null || (mode != Mode.MUTANTS && mode != Mode.EXHAUSTIVE),
                 "--subject cannot be used with --mutants or --exhaustive");
         require(mode != Mode.EXHAUSTIVE || (seeds == 0 && from == null && knobs.isEmpty()),
@@ -242,6 +249,11 @@ final class Arguments {
     /** The number of seeds; 0 for no limit. */
     long seeds() {
         return seeds;
+    }
+
+    /** The smallest number of seeds of each subject; 0 for none. */
+    long each() {
+        return each;
     }
 
     long seed() {

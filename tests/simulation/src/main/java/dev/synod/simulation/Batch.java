@@ -11,6 +11,7 @@ import java.io.Console;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** Runs new seeds until a limit is reached, and reports the results. */
 final class Batch {
@@ -36,16 +37,17 @@ final class Batch {
     long run() {
         long start = System.nanoTime();
         long deadline = line.seconds() > 0 ? start + line.seconds() * 1_000_000_000L : Long.MAX_VALUE;
-        SeedBatch batch = new SeedBatch(
-                setup::run, setup::kind, firstSeed, line.seeds() > 0 ? line.seeds() : Long.MAX_VALUE,
-                deadline,
-                line.failuresMax());
+        SeedBatch batch = new SeedBatch(setup::run, setup::kind, seeds(), deadline, line.failuresMax());
         try (SummaryFirst _ = new SummaryFirst(batch::end)) {
             outputs.text().println(
                     "seeds from " + Numbers.seed(firstSeed) + " on, " + line.threads() + " at a time");
             batch.run(line.threads(), progress(start), outputs::failedNow);
             return summarize(batch);
         }
+    }
+
+    private LongStream seeds() {
+        return setup.seeds(firstSeed, line.seeds() > 0 ? line.seeds() : Long.MAX_VALUE, line.each());
     }
 
     private long summarize(SeedBatch batch) {
@@ -65,7 +67,12 @@ final class Batch {
             outputs.failure(failure);
         }
         for (SubjectKind kind : setup.kinds()) {
-            demands += checkDemands(kind, batch.figures(kind), figures.failed() == 0);
+            demands += checkDemands(kind, batch.figures(kind), isJudged(batch.figures(kind), figures));
+        }
+        text.println("by subject, without the time for compiling and for collecting garbage");
+        text.println(Figures.heading());
+        for (SubjectKind kind : setup.kinds()) {
+            text.println(batch.figures(kind).row(kind.text(), isJudged(batch.figures(kind), figures)));
         }
         text.println("figures");
         text.print(figures.text());
@@ -85,7 +92,7 @@ final class Batch {
     }
 
     private Consumer<Figures> progress(long start) {
-        Progress progress = new Progress(line.seeds(), line.seconds());
+        Progress progress = new Progress(line.each() > 0 ? seeds().count() : line.seeds(), line.seconds());
         boolean terminal = isTerminal();
         long every = terminal ? PROGRESS_TERMINAL_NANOS : PROGRESS_NANOS;
         long[] printed = {start};
@@ -103,13 +110,13 @@ final class Batch {
         };
     }
 
-    /**
-     * If a batch tested nothing, or if most runs were unrecoverable, the simulator has a bug. Small batches,
-     * and those with changed knobs, are not checked.
-     */
-    private long checkDemands(SubjectKind kind, Figures figures, boolean nothingFailed) {
-        boolean judged =
-                figures.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && nothingFailed;
+    /** The coverage of a subject is not checked with few seeds, with changed knobs, or after a failure. */
+    private boolean isJudged(Figures ofSubject, Figures all) {
+        return ofSubject.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && all.failed() == 0;
+    }
+
+    /** If a batch tested nothing, or if most runs were unrecoverable, the simulator has a bug. */
+    private long checkDemands(SubjectKind kind, Figures figures, boolean judged) {
         PrintStream text = outputs.text();
         String of = "subject " + kind.text() + ": ";
         // Two subjects test the members under all faults, so the others must only show their own effects.

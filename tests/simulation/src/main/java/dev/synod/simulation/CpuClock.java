@@ -13,4 +13,9 @@ final class CpuClock {
                         ? system.getProcessCpuTime()
                         : System.nanoTime();
     }
+
+    /** The nanoseconds of the current thread. */
+    static long threadNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
 }

@@ -86,8 +86,7 @@ final class Determinism {
                     return result;
                 },
                 setup::kind,
-                firstSeed,
-                seeds,
+                setup.seeds(firstSeed, seeds, 0),
                 Long.MAX_VALUE,
                 Integer.MAX_VALUE);
         batch.run(threads, figures -> {}, failure -> {});

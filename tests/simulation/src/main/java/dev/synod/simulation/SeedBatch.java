@@ -3,12 +3,15 @@ package dev.synod.simulation;
 import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.report.Figures;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.OptionalLong;
+import java.util.PrimitiveIterator;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +23,10 @@ final class SeedBatch {
 
     private final LongFunction<RunResult> run;
     private final LongFunction<SubjectKind> kind;
-    private final long firstSeed;
-    private final long seedsMax;
+    private final PrimitiveIterator.OfLong seeds;
     private final long deadlineNanos;
     private final int failuresMax;
 
-    private final AtomicLong next = new AtomicLong();
     private final Object lock = new Object();
     private final Figures figures = new Figures();
     private final Map<SubjectKind, Figures> bySubject = new EnumMap<>(SubjectKind.class);
@@ -37,16 +38,15 @@ final class SeedBatch {
      * Creates a batch.
      *
      * @param kind returns the subject of a seed
-     * @param seedsMax maximum number of seeds
+     * @param seeds the seeds, in the order in which they start
      * @param deadlineNanos no new run starts after this time of {@link System#nanoTime}
      * @param failuresMax no new run starts after this number of failures
      */
-    SeedBatch(LongFunction<RunResult> run, LongFunction<SubjectKind> kind, long firstSeed, long seedsMax,
+    SeedBatch(LongFunction<RunResult> run, LongFunction<SubjectKind> kind, LongStream seeds,
             long deadlineNanos, int failuresMax) {
         this.run = run;
         this.kind = kind;
-        this.firstSeed = firstSeed;
-        this.seedsMax = seedsMax;
+        this.seeds = seeds.iterator();
         this.deadlineNanos = deadlineNanos;
         this.failuresMax = failuresMax;
     }
@@ -101,15 +101,17 @@ final class SeedBatch {
 
     private void work(Consumer<RunResult> failed) {
         try {
-            for (long index = next.getAndIncrement(); index < seedsMax && goOn();
-                    index = next.getAndIncrement()) {
-                RunResult result = run.apply(firstSeed + index);
+            for (OptionalLong seed = next(); seed.isPresent(); seed = next()) {
+                long cpuBefore = CpuClock.threadNanos();
+                RunResult result = run.apply(seed.getAsLong());
                 synchronized (lock) {
                     if (ended) {
                         return;
                     }
                     figures.add(result);
-                    figures(kind.apply(result.seed())).add(result);
+                    Figures ofSubject = figures(kind.apply(result.seed()));
+                    ofSubject.add(result);
+                    ofSubject.addCoreNanos(CpuClock.threadNanos() - cpuBefore);
                     if (!result.passed()) {
                         failures.add(result);
                         failed.accept(result);
@@ -123,10 +125,11 @@ final class SeedBatch {
         }
     }
 
-    private boolean goOn() {
+    private OptionalLong next() {
         synchronized (lock) {
-            return !ended && broken == null && failures.size() < failuresMax
-                    && System.nanoTime() - deadlineNanos < 0;
+            boolean goesOn = !ended && broken == null && failures.size() < failuresMax
+                    && System.nanoTime() - deadlineNanos < 0 && seeds.hasNext();
+            return goesOn ? OptionalLong.of(seeds.nextLong()) : OptionalLong.empty();
         }
     }
 
@@ -135,7 +138,7 @@ final class SeedBatch {
         return figures;
     }
 
-    /** The measurements of the runs with {@code subject}, without their processor time. */
+    /** The measurements of the runs with {@code subject}. Their time lacks the threads of the JVM. */
     Figures figures(SubjectKind subject) {
         return bySubject.computeIfAbsent(subject, any -> new Figures());
     }
@@ -143,7 +146,7 @@ final class SeedBatch {
     /** The failed runs, sorted by seed. */
     List<RunResult> failures() {
         List<RunResult> sorted = new ArrayList<>(failures);
-        sorted.sort((a, b) -> Long.compareUnsigned(a.seed() - firstSeed, b.seed() - firstSeed));
+        sorted.sort(Comparator.comparing(RunResult::seed, Long::compareUnsigned));
         return sorted;
     }
 }

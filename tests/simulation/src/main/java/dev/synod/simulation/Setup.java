@@ -6,6 +6,7 @@ import dev.synod.simulation.port.RunResult;
 import dev.synod.simulation.port.TraceSink;
 import dev.synod.simulation.world.SimulationRun;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,21 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
     List<SubjectKind> kinds() {
         SubjectKind told = subject;
         return told == null ? SubjectKind.ALL : List.of(told);
+    }
+
+    /**
+     * The seeds of a batch: {@code count} in a row, and then further ones of the subjects that have had fewer
+     * than {@code each}.
+     */
+    LongStream seeds(long first, long count, long each) {
+        long[] counts = new long[SubjectKind.ALL.size()];
+        LongStream.Builder further = LongStream.builder();
+        for (long index = 0; kinds().stream().anyMatch(kind -> counts[kind.ordinal()] < each); index++) {
+            if (counts[kind(first + index).ordinal()]++ < each && index >= count) {
+                further.add(first + index);
+            }
+        }
+        return LongStream.concat(LongStream.range(0, count).map(index -> first + index), further.build());
     }
 
     /** The knobs of a seed. */

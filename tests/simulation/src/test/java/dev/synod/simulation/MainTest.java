@@ -41,6 +41,7 @@ class MainTest {
         assertThat(ended.lastLine()).isEqualTo("4 passed, 0 failed");
         assertThat(ended.status()).isZero();
         assertThat(ended.out()).contains("MESSAGE").contains("Prepare").contains("simulated seconds");
+        assertThat(ended.out()).containsPattern("coordination +2 +[\\d.]+ +[1-9][\\d,]+ +\\d+  not checked");
     }
 
     @Test

@@ -123,7 +123,7 @@ final class FailureEpisodes {
         });
     }
 
-    /** A client that starts no blocks gives their shards back, and is told why. */
+    /** A client starts no blocks. Its agent gives the shards back, and warns it. */
     void hangClient() {
         GroupPod hung = episodes.start();
         hung.hang(true);

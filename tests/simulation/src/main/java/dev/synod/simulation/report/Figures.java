@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The measurements of a batch. Not thread-safe: each thread has its own, which are added up. */
 public final class Figures {
     private static final double NANOS_PER_SECOND = 1e9;
+    private static final String ROW = "  %-13s %7s %13s %19s %19s  %s";
 
     private final Counters counters = new Counters();
     private long passed;
@@ -49,6 +50,11 @@ public final class Figures {
     /** The processor time of all runs. */
     public void setCoreNanos(long nanos) {
         coreNanos = nanos;
+    }
+
+    /** Adds the processor time of a run. */
+    public void addCoreNanos(long nanos) {
+        coreNanos += nanos;
     }
 
     /** The sums of all counts. */
@@ -115,6 +121,24 @@ public final class Figures {
         return coreNanos == 0 ? 0 : amount / coreSeconds();
     }
 
+    private double eventsPerCoreSecond() {
+        return perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS));
+    }
+
+    /** The first line of a table of {@link #row}s. */
+    public static String heading() {
+        return ROW.formatted("subject", "seeds", "core-seconds", "events/core-s", "simulated s/core-s",
+                "coverage");
+    }
+
+    /** The speed of one subject, and whether its coverage is checked. */
+    public String row(String subject, boolean isJudged) {
+        return ROW.formatted(subject, Numbers.grouped(seeds()), Numbers.decimal(coreSeconds(), 1),
+                Numbers.grouped(Math.round(eventsPerCoreSecond())),
+                Numbers.grouped(Math.round(perCoreSecond(simulatedSeconds()))),
+                isJudged ? "checked" : "not checked");
+    }
+
     /** The measurements as a few lines of text. */
     public String text() {
         StringBuilder text = new StringBuilder();
@@ -122,9 +146,7 @@ public final class Figures {
         line(text, "simulated", Numbers.decimal(simulatedSeconds() / 3_600, 2) + " hours in "
                 + Numbers.decimal(coreSeconds(), 1) + " core-seconds");
         line(text, "speed", Numbers.grouped(Math.round(perCoreSecond(simulatedSeconds())))
-                + " simulated seconds and "
-                + Numbers.grouped(
-                        Math.round(perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS))))
+                + " simulated seconds and " + Numbers.grouped(Math.round(eventsPerCoreSecond()))
                 + " events per core-second");
         line(text, "load",
                 Numbers.decimal(perSimulatedSecond(RunResult.OPERATIONS), 1) + " client operations and "
@@ -153,8 +175,7 @@ public final class Figures {
         json.addProperty("simulatedHours", rounded(simulatedSeconds() / 3_600));
         json.addProperty("coreSeconds", rounded(coreSeconds()));
         json.addProperty("simulatedSecondsPerCoreSecond", rounded(perCoreSecond(simulatedSeconds())));
-        json.addProperty("eventsPerCoreSecond",
-                rounded(perCoreSecond((double) counters.get(Group.TOTAL, RunResult.EVENTS))));
+        json.addProperty("eventsPerCoreSecond", rounded(eventsPerCoreSecond()));
         json.addProperty("clientOperationsPerSimulatedSecond",
                 rounded(perSimulatedSecond(RunResult.OPERATIONS)));
         json.addProperty("messagesPerSimulatedSecond", rounded(perSimulatedSecond(RunResult.MESSAGES)));
