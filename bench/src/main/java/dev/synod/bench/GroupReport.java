@@ -87,7 +87,9 @@ final class GroupReport {
         for (Row row : Row.values()) {
             List<String> cells = new ArrayList<>(List.of(row.title));
             columns.forEach(column -> cells.add(column.containsKey(row) ? row.text(column.get(row)) : NONE));
-            cells.add(row.hasGoal(0) ? row.text(row.atMost) + (row.hasGoal(1) ? "" : ", first size") : NONE);
+            cells.add(row.hasGoal(0)
+                    ? row.text(row.atMost) + (row.hasGoal(1) ? "" : " in the smaller group")
+                    : NONE);
             rows.add(cells);
         }
         return new Report.Table("Groups", header, rows);

@@ -21,7 +21,8 @@ final class GroupReportTest {
         assertThat(report.verdicts()).containsExactly(new Verdict(
                 "small: the gap against that handover is 3.00×; the goal is at most 2.00×", false));
         assertThat(report.table().rows())
-                .contains(List.of("the gap against that handover", "3.00×", "3.00×", "2.00×, first size"));
+                .contains(List.of("the gap against that handover", "3.00×", "3.00×",
+                        "2.00× in the smaller group"));
     }
 
     @Test
