@@ -1,6 +1,7 @@
 package dev.synod.operator.leader;
 
 import dev.synod.operator.api.Summary;
+import dev.synod.operator.observe.PodLife;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.LeaderInjection;
 import dev.synod.spec.inject.PodFilesVolume;
@@ -58,7 +59,7 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 .mapToInt(ContainerPort::getContainerPort).findFirst().orElse(0);
         // The address of a pod that has ended, or that uses the network of its node, belongs to others.
         boolean hasAgent = port > 0 && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
-                && !"Succeeded".equals(status.getPhase()) && !"Failed".equals(status.getPhase());
+                && !PodLife.isOver(pod);
         return new CandidatePod(
                 new Group(meta.getNamespace(), labels.getOrDefault(AgentPod.AGENT_OF, ""),
                         shortened(annotations.getOrDefault(LeaderInjection.NAMESPACE, namespaceOfAgent(pod))),
@@ -67,9 +68,7 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
                 "true".equals(labels.get(LeaderInjection.LEADER)),
                 shortened(annotations.getOrDefault(COST, "")),
-                status.getConditions().stream()
-                        .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus())),
-                pod.isMarkedForDeletion(), features(pod));
+                PodLife.isReady(pod), pod.isMarkedForDeletion(), features(pod));
     }
 
     private static Set<Feature> features(Pod pod) {

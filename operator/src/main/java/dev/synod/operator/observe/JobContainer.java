@@ -27,12 +27,12 @@ public final class JobContainer {
 
     /** Whether it does not run any more, and will not start again. */
     static boolean hasEnded(Pod pod) {
-        return isOver(pod) || hasSucceeded(pod) || hasFailed(pod);
+        return PodLife.isOver(pod) || hasSucceeded(pod) || hasFailed(pod);
     }
 
     /** Whether it has failed, and added containers keep the Job from starting its next attempt. */
     public static boolean blocksRetry(Pod pod) {
-        return hasFailed(pod) && hasCompany(pod) && !isOver(pod);
+        return hasFailed(pod) && hasCompany(pod) && !PodLife.isOver(pod);
     }
 
     /** Whether the pod has added containers that Kubernetes waits for. It stops native sidecars itself. */
@@ -42,10 +42,5 @@ public final class JobContainer {
 
     private static boolean hasFailed(Pod pod) {
         return end(pod).isPresent() && !hasSucceeded(pod) && "Never".equals(pod.getSpec().getRestartPolicy());
-    }
-
-    private static boolean isOver(Pod pod) {
-        String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-        return "Succeeded".equals(phase) || "Failed".equals(phase);
     }
 }

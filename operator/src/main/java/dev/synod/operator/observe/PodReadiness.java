@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,9 +44,9 @@ public record PodReadiness(
             StatefulSet pods = objects.set(set);
             for (int ordinal = 0; pods != null && ordinal < ObjectReader.replicas(pods).count(); ordinal++) {
                 Slot slot = new Slot(set, ordinal);
-                PodStatus status = status(objects.pods(), names.pod(slot));
-                if (set == PodSet.VOTERS && status.getConditions().stream()
-                        .noneMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus()))) {
+                Optional<Pod> pod = staying(objects.pods(), names.pod(slot));
+                PodStatus status = pod.map(Pod::getStatus).orElseGet(PodStatus::new);
+                if (set == PodSet.VOTERS && pod.filter(PodLife::isReady).isEmpty()) {
                     unreadyVoters.add(slot);
                 }
                 List<String> containers = application(pods.getSpec().getTemplate().getSpec().getContainers());
@@ -68,11 +69,11 @@ public record PodReadiness(
                 unready, failing);
     }
 
-    /** The status of a pod; an empty one if the pod does not exist or is being deleted. */
-    private static PodStatus status(List<Pod> pods, String name) {
-        return pods.stream().filter(pod -> name.equals(pod.getMetadata().getName())
-                && pod.getMetadata().getDeletionTimestamp() == null)
-                .map(Pod::getStatus).filter(Objects::nonNull).findAny().orElseGet(PodStatus::new);
+    /** The pod with this name; empty if it does not exist or is being deleted. */
+    private static Optional<Pod> staying(List<Pod> pods, String name) {
+        return pods.stream()
+                .filter(pod -> name.equals(pod.getMetadata().getName()) && !pod.isMarkedForDeletion())
+                .findAny();
     }
 
     private static List<String> application(List<Container> containers) {

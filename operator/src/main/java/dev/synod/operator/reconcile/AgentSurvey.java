@@ -6,6 +6,7 @@ import dev.synod.operator.api.Key;
 import dev.synod.operator.api.Summary;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.model.Names;
+import dev.synod.operator.observe.PodLife;
 import dev.synod.operator.queue.Turns;
 import dev.synod.operator.sources.Sources;
 import dev.synod.operator.sources.StoredBinding;
@@ -66,12 +67,9 @@ public final class AgentSurvey implements AutoCloseable {
         static User of(Pod pod) {
             ObjectMeta meta = pod.getMetadata();
             boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF);
-            String phase = pod.getStatus() == null ? "" : pod.getStatus().getPhase();
             return new User(meta.getNamespace(), meta.getName(), meta.getUid(),
                     meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""),
-                    hasAgent,
-                    pod.isMarkedForDeletion() || "Succeeded".equals(phase) || "Failed".equals(phase),
-                    ReadinessMarks.Need.of(pod));
+                    hasAgent, PodLife.hasEnded(pod), ReadinessMarks.Need.of(pod));
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.synod.operator.reconcile;
 import dev.synod.operator.act.Patches;
 import dev.synod.operator.api.ApiFailures;
 import dev.synod.operator.api.Key;
+import dev.synod.operator.observe.PodLife;
 import dev.synod.operator.queue.Task;
 import dev.synod.operator.queue.Turns;
 import dev.synod.spec.inject.PodFilesVolume;
@@ -26,10 +27,8 @@ final class ReadinessMarks {
             PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
             // A pod gets the mark as soon as it has a node, so that its agent finds it at the start.
             boolean runs = (pod.getSpec().getNodeName() != null || status.getPodIP() != null)
-                    && !pod.isMarkedForDeletion() && !"Succeeded".equals(status.getPhase())
-                    && !"Failed".equals(status.getPhase());
-            boolean isReady = status.getConditions().stream()
-                    .anyMatch(it -> "Ready".equals(it.getType()) && "True".equals(it.getStatus()));
+                    && !PodLife.hasEnded(pod);
+            boolean isReady = PodLife.isReady(pod);
             boolean isMarked = pod.getMetadata().getAnnotations().containsKey(PodFilesVolume.NOT_READY);
             if (!runs || isMarked != isReady || !shows(pod, PodFilesVolume.NOT_READY_FILE)) {
                 return NOTHING;
