@@ -97,7 +97,7 @@ networkPolicy:
   enabled: true
   # -- Sources that may connect to the port for probes and metrics, as in a NetworkPolicy. If empty, all. Probes of the kubelet always work.
   from: []
-  # -- Sources that may connect to the port of the webhook, as in a NetworkPolicy. If empty, all. They must include the API server.
+  # -- Sources that may connect to the port of the webhook, as in a NetworkPolicy. If empty, all. They must include the source of the calls of the API server, which on GKE and AKS are pods: see docs/operate/rbac.md.
   webhookFrom: []
 
 podMonitor:
