@@ -4,13 +4,19 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.http.HttpClient.Builder;
 import io.fabric8.kubernetes.client.http.Interceptor;
+import io.fabric8.kubernetes.client.internal.SSLUtils;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import javax.net.ssl.TrustManager;
 
 /** Creates the clients for the API server. */
 public final class ApiClients {
@@ -40,7 +46,10 @@ public final class ApiClients {
                 .withWatchReconnectInterval(RECONNECT_MILLIS).build();
     }
 
-    /** A client that ends each watch and response whose connection has died. */
+    /**
+     * A client that ends each watch and response whose connection has died, and that follows a new authority
+     * of the API server.
+     */
     public static KubernetesClient create(Config config, KubernetesSerialization types, Interceptor counter) {
         return create(config, types, counter, SILENCE_MAX);
     }
@@ -49,19 +58,30 @@ public final class ApiClients {
             Duration silenceMax) {
         return new KubernetesClientBuilder().withConfig(config).withKubernetesSerialization(types)
                 .withHttpClientFactory(new Factory(silenceMax))
-                .withHttpClientBuilderConsumer(
-                        builder -> builder.addOrReplaceInterceptor("requests", counter))
-                .build();
+                .withHttpClientBuilderConsumer(builder -> {
+                    builder.addOrReplaceInterceptor("requests", counter);
+                    if (ReloadingTrust.appliesTo(config)) {
+                        followAuthorities(builder, config);
+                    }
+                }).build();
+    }
+
+    private static void followAuthorities(Builder builder, Config config) {
+        try {
+            builder.sslContext(SSLUtils.keyManagers(config), new TrustManager[] {new ReloadingTrust(config)});
+        } catch (IOException | GeneralSecurityException e) {
+            throw new KubernetesClientException(
+                    "the authorities of the API server cannot be read from " + config.getCaCertFile(), e);
+        }
     }
 
     /**
-     * A client with the same connections that repeats no request and no watch, for callers that have pauses
-     * of their own. Do not close it.
+     * A client with the same connections that repeats no request, for callers that have pauses of their own.
+     * Do not close it.
      */
     public static KubernetesClient withoutRetries(KubernetesClient client) {
         return client.newClient(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
-                .withRequestRetryBackoffLimit(0).withWatchReconnectLimit(0).build())
-                .adapt(KubernetesClient.class);
+                .withRequestRetryBackoffLimit(0).build()).adapt(KubernetesClient.class);
     }
 
     private static final class Factory extends JdkHttpClientFactory {
