@@ -74,8 +74,7 @@ final class PodProblems {
         SortedMap<Slot, String> texts = new TreeMap<>();
         for (PodSet set : PodSet.values()) {
             StatefulSet pods = objects.set(set);
-            Integer replicas = pods == null ? null : pods.getSpec().getReplicas();
-            for (int ordinal = 0; pods != null && ordinal < (replicas == null ? 1 : replicas); ordinal++) {
+            for (int ordinal = 0; pods != null && ordinal < ObjectReader.replicas(pods).places(); ordinal++) {
                 Slot slot = new Slot(set, ordinal);
                 PersistentVolumeClaim claim = claimOf(slot);
                 of(slot, pods, claim).or(() -> growth(claim)).ifPresent(text -> texts.put(slot, text));

@@ -42,7 +42,7 @@ public record PodReadiness(
         List<Slot> failing = new ArrayList<>();
         for (PodSet set : PodSet.values()) {
             StatefulSet pods = objects.set(set);
-            for (int ordinal = 0; pods != null && ordinal < ObjectReader.replicas(pods).count(); ordinal++) {
+            for (int ordinal = 0; pods != null && ordinal < ObjectReader.replicas(pods).places(); ordinal++) {
                 Slot slot = new Slot(set, ordinal);
                 Optional<Pod> pod = staying(objects.pods(), names.pod(slot));
                 PodStatus status = pod.map(Pod::getStatus).orElseGet(PodStatus::new);

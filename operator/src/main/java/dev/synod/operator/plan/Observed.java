@@ -112,7 +112,15 @@ public record Observed(
      * @param count its desired replicas
      * @param claimBytes size in its claim template
      */
-    public record Replicas(int count, long claimBytes) {}
+    public record Replicas(int count, long claimBytes) {
+        /** Twice as many as a spec allows. */
+        private static final int PLACES_MAX = 128;
+
+        /** The places to look at. A user can scale a set to two billion pods, until a step undoes that. */
+        public int places() {
+            return Math.min(count, PLACES_MAX);
+        }
+    }
 
     /** The state of the sidecar's process in a pod, as Kubernetes reports it. */
     public enum SidecarState {

@@ -207,7 +207,7 @@ final class Roll implements Rule {
     private static @Nullable String recreating(Observed observed) {
         for (PodSet set : PodSet.values()) {
             Replicas replicas = observed.replicas(set);
-            for (int ordinal = 0; replicas != null && ordinal < replicas.count(); ordinal++) {
+            for (int ordinal = 0; replicas != null && ordinal < replicas.places(); ordinal++) {
                 Pod pod = observed.pods().get(new Slot(set, ordinal));
                 if (pod == null || pod.terminating()) {
                     return "the pod of " + new Slot(set, ordinal) + " is being recreated";
