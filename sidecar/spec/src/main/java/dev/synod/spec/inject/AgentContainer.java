@@ -180,7 +180,7 @@ final class AgentContainer {
     }
 
     private static int port(String line, String name, int otherwise) {
-        Matcher port = Pattern.compile("--listen-" + name + "[= ]\\S*:(\\d{1,5})").matcher(line);
+        Matcher port = Pattern.compile("--listen-" + name + "[= ]\\S{0,300}:(\\d{1,5})").matcher(line);
         return port.find() ? Integer.parseInt(port.group(1)) : otherwise;
     }
 }

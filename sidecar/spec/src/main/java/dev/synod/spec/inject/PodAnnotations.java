@@ -17,6 +17,8 @@ final class PodAnnotations {
     private static final List<String> OF_AGENT = List.of(AGENT + "cpu-request", AGENT + "cpu-limit",
             AGENT + "memory-request", AGENT + "memory-limit", SECCOMP);
     private static final BigDecimal MEMORY_MIN = BigDecimal.valueOf(64 << 20);
+    /** The time for reading a number grows with the square of its length. Jobs have their own limit. */
+    private static final int LENGTH_MAX = 4_096;
 
     private final Map<String, Object> annotations;
 
@@ -26,6 +28,11 @@ final class PodAnnotations {
             if (name.startsWith(AGENT) && !OF_AGENT.contains(name)) {
                 throw new InjectionException("the annotation %s is unknown; allowed: %s"
                         .formatted(name, String.join(", ", OF_AGENT)));
+            }
+            int length = Fields.text(annotations, name).length();
+            if (name.startsWith("synod.dev/") && !name.equals(JobsAnnotation.JOBS) && length > LENGTH_MAX) {
+                throw new InjectionException("the annotation %s has %d characters; allowed: at most %d"
+                        .formatted(name, length, LENGTH_MAX));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.synod.spec.inject;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,14 @@ final class AgentPodTest {
 
     private Map<String, Object> agent() {
         return Fields.object(Fields.named(first, "synod"));
+    }
+
+    @Test
+    void aVeryLongAnnotationIsRefusedBeforeItIsRead() {
+        metadata.put("annotations", Fields.of("synod.dev/leader-ttl", "1".repeat(1_000_000) + "s"));
+        assertThatThrownBy(() -> admit(AGENT))
+                .hasMessage(
+                        "the annotation synod.dev/leader-ttl has 1000001 characters; allowed: at most 4096");
     }
 
     @ParameterizedTest
