@@ -2,6 +2,7 @@ package dev.synod.operator;
 
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.operator.api.ApiClients;
+import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
@@ -14,7 +15,6 @@ import dev.synod.operator.reconcile.AgentSurvey;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
 import dev.synod.operator.reconcile.Events;
-import dev.synod.operator.reconcile.TolerantReading;
 import dev.synod.operator.sources.Sources;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
@@ -84,7 +84,8 @@ final class Running {
 
     private Running(OperatorConfig config, Config api, Runnable end) throws IOException {
         InstantSource clock = InstantSource.system();
-        client = ApiClients.create(api, TolerantReading.serialization(), new ApiRequests(registry));
+        client = ApiClients.create(api, TolerantReading.serialization(CoordinationClusterReconciler::cached),
+                new ApiRequests(registry));
         Watched.Scope scope = new Watched.Scope(client, config.watched(), registry);
         sources = new Sources(scope);
         lease = config.lease().isEmpty()
@@ -101,7 +102,7 @@ final class Running {
             overrider.withInformerStoppedHandler((informer, why) -> ended(informer, why, end));
         });
         reconciler =
-                new CoordinationClusterReconciler(client, members, teams, config.settings(), config.pod(),
+                new CoordinationClusterReconciler(scope, members, teams, config.settings(), config.pod(),
                         this::leads, clock, new SecureRandom());
         operator.register(reconciler, overrider -> watch(overrider, config));
         Webhook.Settings injection = config.webhook();

@@ -4,10 +4,11 @@ import dev.synod.admin.v1.ReconfigureRequest;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.operator.act.Applier;
 import dev.synod.operator.act.Keepers;
+import dev.synod.operator.api.TolerantReading;
+import dev.synod.operator.api.Watched;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
-import dev.synod.operator.reconcile.TolerantReading;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -30,6 +31,7 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Proxy;
 import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
@@ -102,7 +104,8 @@ final class OperatorLife implements AutoCloseable {
                         builder -> builder.addOrReplaceInterceptor("end", new ToApiServer()))
                 .build();
         members = new MemberAdmin(List.of(new ToMembers()));
-        reconciler = new CoordinationClusterReconciler(client, members, Keepers.turns(clock),
+        reconciler = new CoordinationClusterReconciler(
+                new Watched.Scope(client, Set.of(), new SimpleMeterRegistry()), members, Keepers.turns(clock),
                 new OperatorSettings("synod.example/sidecar:1", namespace, Map.of("app", "operator")), "test",
                 () -> true, clock, new SecureRandom());
     }

@@ -1,6 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.Agents;
+import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
@@ -66,8 +67,8 @@ final class AllowedAgentsKeeper {
 
     /** A kubelet updates the volumes of a pod at once when the pod changes, and otherwise after a minute. */
     private void hurry(DesiredObjects desired, String version) {
-        for (Pod pod : client.pods().inNamespace(desired.names().namespace()).withLabels(desired.selector())
-                .list().getItems()) {
+        for (Pod pod : Selection.labelled(client, Pod.class, desired.names().namespace(), desired.selector())
+                .items()) {
             try {
                 new Patches(client).annotation(pod, CHANGED, version);
             } catch (KubernetesClientException e) {

@@ -2,6 +2,7 @@ package dev.synod.operator.act;
 
 import dev.synod.crd.Annotations;
 import dev.synod.crd.BackupStatus;
+import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.BackupJobs;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
@@ -51,10 +52,9 @@ public final class BackupKeeper {
         CronJob schedule = schedule(desired.names());
         Job now = requested(desired.names());
         Stream.of(schedule, now).filter(Objects::nonNull).forEach(it -> Ownership.check(desired, it));
-        List<Job> jobs =
-                client.batch().v1().jobs().inNamespace(namespace).withLabels(selector).list().getItems();
+        List<Job> jobs = Selection.labelled(client, Job.class, namespace, selector).items();
         // After the Jobs, so that the pod of a Job that has ended has its message.
-        List<Pod> pods = client.pods().inNamespace(namespace).withLabels(selector).list().getItems();
+        List<Pod> pods = Selection.labelled(client, Pod.class, namespace, selector).items();
         boolean isCurrent = now != null && now.getMetadata().getAnnotations() != null
                 && request.equals(now.getMetadata().getAnnotations().get(Annotations.BACKUP_NOW));
         // The status comes first, because only it shows later that there is something to remove.

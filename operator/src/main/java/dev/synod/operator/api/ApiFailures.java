@@ -1,12 +1,19 @@
 package dev.synod.operator.api;
 
 import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusBuilder;
+import io.fabric8.kubernetes.api.model.StatusDetails;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.net.HttpURLConnection;
+import java.time.Duration;
+import java.util.Optional;
 
 /** Describes failed requests to the API server. */
 public final class ApiFailures {
-    private static final int TOO_MANY_REQUESTS = 429;
+    /** Status code for an object that validation refuses. */
+    public static final int UNPROCESSABLE = 422;
+    static final int TOO_MANY_REQUESTS = 429;
 
     private ApiFailures() {}
 
@@ -16,6 +23,34 @@ public final class ApiFailures {
      */
     public static boolean concernsTheObject(KubernetesClientException thrown) {
         return thrown.getCode() != TOO_MANY_REQUESTS && thrown.getCode() != HttpURLConnection.HTTP_CONFLICT;
+    }
+
+    /** Whether the API server has answered, but the operator cannot read an object in the answer. */
+    public static boolean isUnreadable(KubernetesClientException thrown) {
+        return thrown.getStatus() != null && UnreadableObjects.REASON.equals(thrown.getStatus().getReason());
+    }
+
+    /**
+     * The exception for a response with an error.
+     *
+     * @param status from its body; an empty one if there is none
+     */
+    static KubernetesClientException of(HttpResponse<?> response, Status status) {
+        StatusBuilder whole = new StatusBuilder(status).withCode(response.code());
+        if (status.getMessage() == null) {
+            whole.withMessage("the API server answers with status " + response.code());
+        }
+        String seconds = response.header("Retry-After");
+        if (seconds != null && seconds.matches("[0-9]{1,9}")) {
+            whole.editOrNewDetails().withRetryAfterSeconds(Integer.parseInt(seconds)).endDetails();
+        }
+        return new KubernetesClientException(whole.build());
+    }
+
+    /** How long the API server wants the client to wait; zero if it has not said so. */
+    static Duration retryAfter(KubernetesClientException thrown) {
+        return Duration.ofSeconds(Optional.ofNullable(thrown.getStatus()).map(Status::getDetails)
+                .map(StatusDetails::getRetryAfterSeconds).orElse(0));
     }
 
     /** The message of the API server, if there is one. */

@@ -1,16 +1,16 @@
 package dev.synod.operator.api;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import io.fabric8.kubernetes.client.Watch;
-import io.fabric8.kubernetes.client.Watcher;
-import io.fabric8.kubernetes.client.WatcherException;
+import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,20 +18,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Lists some objects and then watches them, on its own thread, for as long as the process runs. It works with
  * the definitions and permissions of earlier releases: a missing definition means that there are no objects,
- * and without the permission to watch, it lists them every few seconds.
+ * and without the permission to watch, it lists them every few seconds. Only this thread changes the target,
+ * and each list is a current one, so the target never goes back in time.
  */
 final class Follower<R extends HasMetadata> implements AutoCloseable {
+    static final Duration POLL = Duration.ofSeconds(3);
+    /** A dead connection is noticed after 15 s, so the content is at most 30 s old. */
+    static final Duration INTERRUPTION_MAX = Duration.ofSeconds(15);
+
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
-    private static final Duration RECONNECT = Duration.ofMillis(500);
-    private static final Duration POLL = Duration.ofSeconds(3);
+    /** An API server may accept a watch and end it at once. So only one that lasts this long has worked. */
+    private static final Duration LASTING = Duration.ofSeconds(3);
     /** A watch does not repeat the objects that did not fit, so only another list finds them. */
     private static final Duration LIST_LEFT_OUT = Duration.ofMinutes(2);
-    /** A dead connection is noticed after 15 s, so the content is at most 30 s old. */
-    private static final Duration INTERRUPTION_MAX = Duration.ofSeconds(15);
 
     /** Receives the objects. */
-    interface Target<R> {
-        void put(R object);
+    interface Target<R extends HasMetadata> {
+        void put(Received<R> object);
+
+        /** Called for a deletion that a watch reports, with the last version. */
+        default void deleted(Received<R> object) {
+            remove(object.key());
+        }
 
         void remove(Key key);
 
@@ -42,25 +50,35 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
         long leftOut();
     }
 
+    /**
+     * What other threads may know.
+     *
+     * @param isRefused whether the operator has no permission for the list
+     * @param currentNanos when the target was last known to have all changes; unused during a watch
+     * @param leftOut the count of the target before the last complete list
+     */
+    private record State(boolean hasListed, boolean isRefused, boolean isWatching, long currentNanos,
+            long leftOut) {
+        State at(boolean watching, long nowNanos) {
+            return new State(hasListed, isRefused, watching, nowNanos, leftOut);
+        }
+    }
+
     private final Selection<R> selection;
     private final Target<R> target;
-    private final Thread thread;
-    /** Of the last list or change; empty if the objects have to be listed. */
-    private volatile String version = "";
-    private volatile boolean hasListed;
-    private volatile boolean isRefused;
-    private volatile boolean isWatching;
-    private volatile long currentNanos;
-    private volatile long leftOutBeforeList;
-    private volatile boolean hadLeftOut;
+    private final LongSupplier nanoTime;
+    private final Thread thread = Thread.ofVirtual().name("synod-watch").unstarted(this::run);
+    private final Backoff backoff = new Backoff(new Random());
+    private volatile State state = new State(false, false, false, 0, 0);
     private volatile boolean isClosed;
-    private boolean isPolling;
+    /** Of the last list or change; empty if the objects have to be listed. */
+    private String version = "";
     private String logged = "";
 
-    Follower(Selection<R> selection, Target<R> target) {
+    Follower(Selection<R> selection, Target<R> target, LongSupplier nanoTime) {
         this.selection = selection;
         this.target = target;
-        this.thread = Thread.ofVirtual().name("synod-watch").unstarted(this::run);
+        this.nanoTime = nanoTime;
     }
 
     void start() {
@@ -69,14 +87,14 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
 
     /** Whether the target has had all objects, and has received their changes until a moment ago. */
     boolean isCurrent() {
-        return hasListed && (isWatching || System.nanoTime() - currentNanos < INTERRUPTION_MAX.toNanos());
+        State now = state;
+        return now.hasListed
+                && (now.isWatching || nanoTime.getAsLong() - now.currentNanos < INTERRUPTION_MAX.toNanos());
     }
 
     /** What the cache waits for. Empty if it is current, and also if the API server refuses the list. */
     String problem() {
-        return isCurrent() || isRefused
-                ? ""
-                : "the operator has no current list of " + selection;
+        return isCurrent() || state.isRefused ? "" : "the operator has no current list of " + selection;
     }
 
     boolean covers(String namespace) {
@@ -84,12 +102,12 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
     }
 
     boolean hasListed() {
-        return hasListed;
+        return state.hasListed;
     }
 
     /** Whether objects are missing, because they did not fit. */
     boolean hasLeftOut() {
-        return hadLeftOut || target.leftOut() != leftOutBeforeList;
+        return target.leftOut() != state.leftOut;
     }
 
     private void run() {
@@ -102,39 +120,36 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
         }
     }
 
-    /** Returns the pause until the next attempt. */
-    private Duration follow() throws InterruptedException {
+    /** Lists if necessary, and watches until that ends. Returns the pause until the next attempt. */
+    Duration follow() throws InterruptedException {
         try {
             if (version.isEmpty()) {
                 list();
             }
-            long begunNanos = System.nanoTime();
             watch();
-            if (System.nanoTime() - begunNanos > POLL.toNanos()) {
-                return RECONNECT;
-            }
-            version = ""; // the API server may end each watch from this version with an error
+            return backoff.pause(Duration.ZERO);
         } catch (KubernetesClientException e) {
-            failed(e);
-        } catch (RuntimeException e) {
+            return failed(e);
+        } catch (IOException | RuntimeException e) {
             version = "";
-            warnOnce("an object cannot be read: " + e);
+            warnOnce("a change cannot be read: " + e);
+            return backoff.pause(Duration.ZERO);
         }
-        return POLL;
     }
 
     @SuppressWarnings("ThreadPriorityCheck") // nothing preempts a virtual thread
     private void list() throws InterruptedException {
         Set<Key> unlisted = known();
-        hadLeftOut = hasLeftOut();
-        leftOutBeforeList = target.leftOut();
-        version = selection.list(isPolling, object -> {
-            unlisted.remove(Key.of(object));
+        long leftOut = target.leftOut();
+        version = selection.list(object -> {
+            unlisted.remove(object.key());
             target.put(object);
-            currentNanos = System.nanoTime(); // a long list must not make both operators unready
+            if (isCurrent()) { // a long list must not interrupt the work that needs this cache
+                state = state.at(false, nanoTime.getAsLong());
+            }
             Thread.yield(); // reviews of pods share the few carriers of virtual threads
         });
-        listed(unlisted);
+        listed(unlisted, leftOut);
     }
 
     private Set<Key> known() {
@@ -142,94 +157,100 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    private void listed(Set<Key> unlisted) {
+    private void listed(Set<Key> unlisted, long leftOut) {
         unlisted.forEach(target::remove);
-        currentNanos = System.nanoTime();
-        hadLeftOut = false;
-        isRefused = false;
-        hasListed = true;
+        state = new State(true, false, false, nanoTime.getAsLong(), leftOut);
     }
 
-    private void watch() throws InterruptedException {
-        Changes changes = new Changes();
-        try (Watch _ = selection.watch(version, changes)) {
-            isWatching = true;
-            isPolling = false;
-            logged = "";
-            while (!changes.ended.await(LIST_LEFT_OUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                if (hasLeftOut()) {
-                    changes.end(false);
+    private void watch() throws InterruptedException, IOException {
+        try (Changes changes = selection.watch(version)) {
+            changes.awaitAccepted();
+            long begunNanos = nanoTime.getAsLong();
+            State before = state;
+            state = before.at(true, begunNanos);
+            boolean hasLasted;
+            try {
+                receive(changes, begunNanos);
+            } finally {
+                long nowNanos = nanoTime.getAsLong();
+                hasLasted = nowNanos - begunNanos > LASTING.toNanos();
+                state = hasLasted ? state.at(false, nowNanos) : before;
+                if (hasLasted) {
+                    backoff.reset();
+                    logged = "";
                 }
             }
-        } finally {
-            if (isWatching) {
-                currentNanos = System.nanoTime();
-                isWatching = false;
+            if (!hasLasted) {
+                version = ""; // the API server may end each watch from this version
             }
         }
     }
 
-    private void failed(KubernetesClientException failure) {
+    @SuppressWarnings("ThreadPriorityCheck") // as for a list
+    private void receive(Changes changes, long begunNanos) throws InterruptedException, IOException {
+        while (!changes.hasEnded()) {
+            Changes.Change change = changes.next(LIST_LEFT_OUT);
+            if (change != null) {
+                apply(change);
+                Thread.yield();
+            }
+            if (hasLeftOut() && nanoTime.getAsLong() - begunNanos >= LIST_LEFT_OUT.toNanos()) {
+                version = "";
+                return;
+            }
+        }
+    }
+
+    private void apply(Changes.Change change) {
+        if (change.isError()) {
+            Status status = change.status(selection.client().getKubernetesSerialization());
+            int code = Objects.requireNonNullElse(status.getCode(), 0);
+            if (code != ApiFailures.TOO_MANY_REQUESTS) {
+                version = "";
+            }
+            throw new KubernetesClientException(status.getMessage(), code, status);
+        }
+        switch (change.type()) {
+            case "ADDED", "MODIFIED" -> target.put(selection.converted(change.tree()));
+            case "DELETED" -> target.deleted(selection.converted(change.tree()));
+            default -> {} // a bookmark has only a version
+        }
+        version = change.tree().object().at("/metadata/resourceVersion").asText();
+    }
+
+    private Duration failed(KubernetesClientException failure) {
         boolean wasList = version.isEmpty();
         switch (failure.getCode()) {
             case HttpURLConnection.HTTP_NOT_FOUND -> {
                 version = "";
-                listed(known());
+                listed(known(), target.leftOut());
+                return POLL;
             }
             // An API server that has just started also refuses requests, so the objects are kept.
             case HttpURLConnection.HTTP_FORBIDDEN -> {
                 version = "";
-                isRefused = wasList;
-                isPolling = true;
+                State now = state;
+                state = new State(now.hasListed, wasList, false, now.currentNanos, now.leftOut);
                 warnOnce("the operator has no permission to %s them; see docs/operate/rbac.md"
                         .formatted(wasList ? "list" : "watch"));
+                return POLL;
+            }
+            case HttpURLConnection.HTTP_OK -> {
+                version = "";
+                warnOnce("a proxy before the API server does not pass WebSockets");
+                return POLL;
             }
             case HttpURLConnection.HTTP_GONE -> version = "";
-            default -> warnOnce("the API server does not send them: " + failure.getMessage());
+            default -> warnOnce("the API server does not send them: " + ApiFailures.message(failure));
         }
+        return backoff.pause(ApiFailures.retryAfter(failure));
     }
 
     private void warnOnce(String problem) {
         if (!isClosed && !problem.equals(logged)) {
-            LOG.warn("{} are read again every {} s, because {}", selection, POLL.toSeconds(), problem);
+            LOG.warn("{} are read again after a pause, because {}", selection, problem);
         }
         logged = problem;
-    }
-
-    /** The changes from one connection. */
-    private final class Changes implements Watcher<R> {
-        private final CountDownLatch ended = new CountDownLatch(1);
-
-        @Override
-        public synchronized void eventReceived(Action action, R object) {
-            if (ended.getCount() == 0) {
-                return; // it could replace a newer version from the next list
-            }
-            switch (action) {
-                case ADDED, MODIFIED -> target.put(object);
-                case DELETED -> target.remove(Key.of(object));
-                case BOOKMARK, ERROR -> {}
-            }
-            version = object.getMetadata().getResourceVersion();
-        }
-
-        /** The library keeps a message that it cannot read, and the next watch would repeat that one. */
-        @Override
-        public void onClose(WatcherException cause) {
-            end(!cause.isHttpGone() && cause.getRawWatchMessage().isEmpty());
-        }
-
-        @Override
-        public void onClose() {
-            end(true);
-        }
-
-        synchronized void end(boolean mayResume) {
-            if (ended.getCount() > 0 && !mayResume) {
-                version = "";
-            }
-            ended.countDown();
-        }
     }
 
     @Override

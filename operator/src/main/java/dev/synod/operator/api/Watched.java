@@ -4,9 +4,9 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A cache of objects that follows the API server. It keeps a summary of each object, within a share of the
- * heap ({@link Holdings}). Thread-safe.
+ * heap ({@link Holdings}). It skips an object that cannot be read, and has it named
+ * ({@link UnreadableObjects}). Thread-safe.
  *
  * @param <T> what it remembers of an object
  */
@@ -28,7 +29,7 @@ public final class Watched<T extends Summary> implements AutoCloseable {
     private final Scope scope;
     private final String name;
     private final Holdings<T> holdings;
-    private final List<Follower<?>> followers = new ArrayList<>();
+    private final List<? extends Follower<?>> followers;
     private final List<Listener<T>> listeners = new CopyOnWriteArrayList<>();
 
     /** Is notified of changes, on the thread of a watch. It must not block. */
@@ -50,10 +51,23 @@ public final class Watched<T extends Summary> implements AutoCloseable {
      * @param bytesMax the limit of each cache
      */
     public record Scope(KubernetesClient client, Set<String> namespaces, long bytesMax,
-            MeterRegistry registry) {
+            MeterRegistry registry, UnreadableObjects unreadable) {
         /** Each of the five caches gets a tenth of the heap, which leaves the rest to passes and reviews. */
         public Scope(KubernetesClient client, Set<String> namespaces, MeterRegistry registry) {
             this(client, namespaces, Runtime.getRuntime().maxMemory() / 10, registry);
+        }
+
+        Scope(KubernetesClient client, Set<String> namespaces, long bytesMax, MeterRegistry registry) {
+            this(client, namespaces, bytesMax, registry, new UnreadableObjects(registry));
+        }
+
+        /** One follower for each watched namespace, or one for all. */
+        <R extends HasMetadata> List<Follower<R>> followers(Class<R> type, String labels,
+                Follower.Target<R> target) {
+            KubernetesClient once = ApiClients.withoutRetries(client);
+            return (namespaces.isEmpty() ? Set.of("") : namespaces).stream()
+                    .map(namespace -> new Selection<>(once, type, namespace, labels, ""))
+                    .map(selection -> new Follower<>(selection, target, System::nanoTime)).toList();
         }
 
         /** Whether the operator watches this namespace. */
@@ -73,11 +87,7 @@ public final class Watched<T extends Summary> implements AutoCloseable {
         this.scope = scope;
         this.name = name;
         this.holdings = new Holdings<>(scope.bytesMax());
-        KubernetesClient once = ApiClients.withoutRetries(scope.client());
-        for (String namespace : scope.namespaces().isEmpty() ? Set.of("") : scope.namespaces()) {
-            followers.add(
-                    new Follower<>(new Selection<>(once, type, namespace, labels), new Store<>(summary)));
-        }
+        this.followers = scope.followers(type, labels, new Store<>(type, summary));
     }
 
     /** Adds a listener, which gets only later changes. */
@@ -94,6 +104,8 @@ public final class Watched<T extends Summary> implements AutoCloseable {
                 .description("limit of the memory of the watched objects").register(registry);
         Gauge.builder("synod.operator.cache.full", () -> hasLeftOut() ? 1 : 0).tag("cache", name)
                 .description("1 if watched objects are left out for lack of memory").register(registry);
+        Gauge.builder("synod.operator.cache.stale", () -> problem().isEmpty() ? 0 : 1).tag("cache", name)
+                .description("1 if the cache does not receive the changes of its objects").register(registry);
         followers.forEach(Follower::start);
     }
 
@@ -121,7 +133,8 @@ public final class Watched<T extends Summary> implements AutoCloseable {
 
     /** Whether an object of this namespace that the cache lacks does not exist. */
     public boolean isComplete(String namespace) {
-        return isCurrent(namespace) && !hasLeftOut();
+        return isCurrent(namespace) && !hasLeftOut() && scope.unreadable().keys(name).stream()
+                .noneMatch(key -> key.namespace().equals(namespace) && get(key) == null);
     }
 
     /** What the cache waits for; empty if it is current, as far as the operator has the permission. */
@@ -139,17 +152,37 @@ public final class Watched<T extends Summary> implements AutoCloseable {
     }
 
     private final class Store<R extends HasMetadata> implements Follower.Target<R> {
+        private final Class<R> type;
         private final Function<R, T> summary;
 
-        Store(Function<R, T> summary) {
+        Store(Class<R> type, Function<R, T> summary) {
+            this.type = type;
             this.summary = summary;
         }
 
         @Override
-        public void put(R object) {
-            Key key = Key.of(object);
+        public void put(Received<R> received) {
+            String problem = received.problem();
+            T after = null;
+            try {
+                after = received.object() == null ? null : summary.apply(received.object());
+            } catch (RuntimeException e) { // a bug that one object meets must not stop the whole list
+                problem = "it causes an error in the operator, which you should report: " + e;
+            }
+            if (problem.isEmpty()) {
+                scope.unreadable().remove(name, received.key());
+            } else {
+                scope.unreadable().add(name, type, received, problem);
+            }
+            if (after == null) {
+                drop(received.key());
+            } else {
+                keep(received.key(), after);
+            }
+        }
+
+        private void keep(Key key, T after) {
             T before = get(key);
-            T after = summary.apply(object);
             if (after.equals(before)) {
                 return;
             }
@@ -171,6 +204,11 @@ public final class Watched<T extends Summary> implements AutoCloseable {
 
         @Override
         public void remove(Key key) {
+            scope.unreadable().remove(name, key);
+            drop(key);
+        }
+
+        private void drop(Key key) {
             T before = get(key);
             if (before != null) {
                 holdings.remove(key);
@@ -180,7 +218,9 @@ public final class Watched<T extends Summary> implements AutoCloseable {
 
         @Override
         public Set<Key> keys() {
-            return holdings.all().keySet();
+            Set<Key> keys = new HashSet<>(holdings.all().keySet());
+            keys.addAll(scope.unreadable().keys(name));
+            return keys;
         }
 
         @Override

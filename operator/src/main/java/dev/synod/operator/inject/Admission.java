@@ -1,23 +1,28 @@
 package dev.synod.operator.inject;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.crd.Labels;
+import dev.synod.operator.api.BoundedJson;
 import dev.synod.operator.api.Key;
+import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.model.Pulling;
 import dev.synod.operator.observe.KeyCheck;
 import dev.synod.spec.inject.AgentPod;
 import dev.synod.spec.inject.InjectionException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -29,9 +34,10 @@ import java.util.function.Function;
 final class Admission {
     static final int REVIEW_BYTES_MAX = 2 << 20;
 
-    /** The limits keep a review within about 10 MiB of the heap. Usual pods need a hundredth of them. */
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder().streamReadConstraints(
-            StreamReadConstraints.builder().maxTokenCount(100_000).build()).build());
+    private static final ObjectMapper JSON = new ObjectMapper();
+    /** A refusal may quote an annotation. */
+    private static final int MESSAGE_LENGTH_MAX = 4_096;
+    private static final Set<String> USED = Set.of("uid", "namespace", "dryRun");
 
     private final Pulling pulling;
     private final RefusedPods refused;
@@ -48,7 +54,8 @@ final class Admission {
      * @throws IOException if it is not a review, or too large
      */
     byte[] answer(byte[] review, Function<Key, AgentLookup.Answer> agents) throws IOException {
-        JsonNode request = JSON.readTree(review).path("request");
+        Map<String, String> unreadable = new LinkedHashMap<>();
+        JsonNode request = request(review, unreadable);
         if (!request.path("uid").isTextual() || !request.path("object").isObject()) {
             throw new IOException("the body is not an AdmissionReview with a request for an object");
         }
@@ -59,14 +66,15 @@ final class Admission {
         boolean isPod = request.at("/object/kind").asText().equals("Pod");
         KeyCheck.warnings(request.get("object")).forEach(warning -> warn(response, warning));
         try {
-            review(request, isPod, response, agents);
+            review(request, unreadable, response, agents);
         } catch (InjectionException e) {
+            String problem = BoundedJson.shortened(String.valueOf(e.getMessage()), MESSAGE_LENGTH_MAX);
             if (isPod) {
                 response.put("allowed", false).putObject("status")
-                        .put("code", HttpURLConnection.HTTP_FORBIDDEN).put("message", e.getMessage());
+                        .put("code", HttpURLConnection.HTTP_FORBIDDEN).put("message", problem);
             } else {
                 warn(response, "Synod refuses the pods of this %s for now: %s"
-                        .formatted(request.at("/object/kind").asText(), e.getMessage()));
+                        .formatted(request.at("/object/kind").asText(), problem));
             }
         }
         if (isPod && request.at("/object/metadata/labels").has(AgentPod.INJECT)) {
@@ -75,11 +83,40 @@ final class Admission {
         return JSON.writeValueAsBytes(answer);
     }
 
+    /**
+     * Reads the fields of the request that are used, within the limits of {@link BoundedJson}.
+     *
+     * @param unreadable gets the problems of the object
+     */
+    private static JsonNode request(byte[] review, Map<String, String> unreadable) throws IOException {
+        ObjectNode request = JSON.createObjectNode();
+        try (JsonParser parser = BoundedJson.open(new ByteArrayInputStream(review))) {
+            for (String part = parser.nextFieldName(); part != null; part = parser.nextFieldName()) {
+                if (parser.nextToken() != JsonToken.START_OBJECT || !part.equals("request")) {
+                    parser.skipChildren();
+                    continue;
+                }
+                for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+                    if (parser.nextToken() == JsonToken.START_OBJECT && field.equals("object")) {
+                        BoundedJson.Tree object = BoundedJson.readWhole(parser);
+                        request.set(field, object.object());
+                        unreadable.putAll(object.problems());
+                    } else if (parser.currentToken().isStructStart()) {
+                        parser.skipChildren();
+                    } else if (USED.contains(field)) {
+                        request.put(field, parser.getValueAsString());
+                    }
+                }
+            }
+        }
+        return request;
+    }
+
     private static void warn(ObjectNode response, String warning) {
         response.withArrayProperty("warnings").add(warning);
     }
 
-    private void review(JsonNode request, boolean isPod, ObjectNode response,
+    private void review(JsonNode request, Map<String, String> unreadable, ObjectNode response,
             Function<Key, AgentLookup.Answer> agents) throws InjectionException, IOException {
         Map<String, Object> object = JSON.convertValue(request.get("object"), new TypeReference<>() {});
         AgentPod pod = AgentPod.in(object).orElse(null);
@@ -87,12 +124,17 @@ final class Admission {
             return;
         }
         Optional<String> name = pod.label(AgentPod.INJECT);
+        // The label itself may be among the values that were left out.
+        if (!unreadable.isEmpty() && (name.isPresent() || unreadable.containsKey("metadata.labels"))) {
+            throw new InjectionException(
+                    "the operator of Synod cannot read the pod: " + TolerantReading.text(unreadable));
+        }
         if (name.isEmpty()) {
             return;
         }
         admit(pod, name.get(), agents.apply(new Key(request.path("namespace").asText(), name.get())))
                 .ifPresent(it -> warn(response, it));
-        if (isPod) {
+        if (request.at("/object/kind").asText().equals("Pod")) {
             pod.defaultPullPolicy(pulling::policy);
             ArrayNode patch = JSON.createArrayNode();
             for (String part : List.of("metadata", "spec")) {

@@ -5,6 +5,8 @@ import dev.synod.crd.CoordinationBindingSpec;
 import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.api.Key;
+import dev.synod.operator.api.TolerantReading;
+import dev.synod.operator.api.UnreadableObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.sources.AgentImage;
 import dev.synod.operator.sources.ClusterOffer;
@@ -150,6 +152,11 @@ public final class AgentLookup {
     /** The agent for the pods that name a binding. */
     public static Agent of(CoordinationBinding binding) throws InjectionException {
         String name = binding.getMetadata().getName();
+        String unreadable = TolerantReading.problem(binding);
+        if (!unreadable.isEmpty()) {
+            throw new InjectionException.SourceNotReady("CoordinationBinding %s is not ready: %s"
+                    .formatted(name, UnreadableObjects.message(binding.getKind(), unreadable)));
+        }
         CoordinationBindingStatus status = Objects.requireNonNullElseGet(binding.getStatus(),
                 () -> new CoordinationBindingStatus(null, List.of(), null));
         CoordinationBindingStatus.Agent granted = status.agent();

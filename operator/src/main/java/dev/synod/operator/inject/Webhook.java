@@ -36,6 +36,8 @@ public final class Webhook implements AutoCloseable {
     private static final int BACKLOG = 512;
     /** For the bodies of all connections together. */
     private static final int RECEIVED_BYTES_MAX = 8 << 20;
+    /** A larger review may not use the second half of these bytes, so it never displaces a usual one. */
+    private static final int USUAL_REVIEW_BYTES_MAX = 128 << 10;
     private static final int PART_BYTES = 4 << 10;
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final Duration START_INTERVAL = Duration.ofMillis(500);
@@ -147,7 +149,9 @@ public final class Webhook implements AutoCloseable {
             if (review.size() + length > Admission.REVIEW_BYTES_MAX) {
                 throw new IOException("it has more than " + Admission.REVIEW_BYTES_MAX + " bytes");
             }
-            if (!freeBytes.tryAcquire(length)) {
+            boolean mustYield = review.size() > USUAL_REVIEW_BYTES_MAX
+                    && freeBytes.availablePermits() < RECEIVED_BYTES_MAX / 2;
+            if (mustYield || !freeBytes.tryAcquire(length)) {
                 return false;
             }
             review.write(part, 0, length);
@@ -164,9 +168,9 @@ public final class Webhook implements AutoCloseable {
         }
         try {
             return reviews.answer(review.toByteArray(), caller);
-        } catch (RuntimeException e) { // the server would only close the connection
+        } catch (RuntimeException | StackOverflowError e) { // an error would end the process for all teams
             LOG.error("the webhook cannot answer a review", e);
-            throw e;
+            throw new IOException("it causes an error in the operator, whose log has the details", e);
         }
     }
 

@@ -106,10 +106,10 @@ public final class Turns implements AutoCloseable {
     private void run(Task task) {
         long startedNanos = now();
         Outcome outcome;
-        RuntimeException bug = null;
+        Throwable bug = null;
         try {
             outcome = task.run();
-        } catch (RuntimeException e) { // a bug that one team meets must not stop the others
+        } catch (RuntimeException | StackOverflowError e) { // a bug that one team meets must not stop others
             outcome = new Outcome.Failed(e.toString());
             bug = e;
         }

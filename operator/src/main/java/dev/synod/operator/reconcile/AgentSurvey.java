@@ -4,6 +4,7 @@ import dev.synod.crd.Labels;
 import dev.synod.operator.act.Patches;
 import dev.synod.operator.api.Key;
 import dev.synod.operator.api.Summary;
+import dev.synod.operator.api.UnreadableObjects;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.observe.PodLife;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports the pods that ask for an agent but have none, and those whose agent has no cluster. Both kinds run
  * and are ready, so nothing else shows that their jobs and elections have stopped. Its watch also serves
- * {@link ReadinessMarks}.
+ * {@link ReadinessMarks}, and its rounds also send the events about {@link UnreadableObjects}.
  */
 public final class AgentSurvey implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AgentSurvey.class);
@@ -54,6 +55,7 @@ public final class AgentSurvey implements AutoCloseable {
 
     private final Sources sources;
     private final List<Watched<User>> watches;
+    private final UnreadableObjects unreadable;
     private final Events events;
     private final Turns marks;
     private final MultiGauge unserved;
@@ -99,6 +101,7 @@ public final class AgentSurvey implements AutoCloseable {
      */
     public AgentSurvey(Watched.Scope scope, Sources sources, Events events, Consumer<Pod> observer) {
         this.sources = sources;
+        this.unreadable = scope.unreadable();
         this.events = events;
         Function<Pod, User> summary = pod -> {
             observer.accept(pod);
@@ -134,6 +137,10 @@ public final class AgentSurvey implements AutoCloseable {
     }
 
     void report(boolean leads) {
+        if (leads) {
+            unreadable.all().forEach(
+                    it -> events.warning(it.reference(), UnreadableObjects.REASON, "Read", it.message()));
+        }
         List<User> pods = watches.stream().flatMap(watch -> watch.listed().stream())
                 .filter(pod -> leads && !pod.hasEnded).toList();
         Set<Key> used = pods.stream().filter(User::hasAgent).map(User::key).collect(Collectors.toSet());

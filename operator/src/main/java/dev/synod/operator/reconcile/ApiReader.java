@@ -2,6 +2,7 @@ package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Labels;
+import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.RecoveryPod;
@@ -9,6 +10,7 @@ import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -18,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,9 +63,7 @@ final class ApiReader {
                 // One more list, but only during a recovery or a restore.
                 bootstrap == null || !BootstrapRecord.notesRecovery(bootstrap)
                         ? List.of()
-                        : client.pods().inNamespace(namespace).withLabel(RecoveryPod.LABEL, names.cluster())
-                                .list()
-                                .getItems(),
+                        : labelled(Pod.class, RecoveryPod.LABEL, names),
                 at);
         return seen.unexplained(names).map(uid -> seen.with(events.about(namespace, uid, at))).orElse(seen)
                 .withLost(lostNodes.of(names, seen));
@@ -87,14 +88,16 @@ final class ApiReader {
 
     /** All pods with the cluster's label. */
     List<Pod> pods(Names names) {
-        return client.pods().inNamespace(names.namespace()).withLabel(Labels.CLUSTER, names.cluster()).list()
-                .getItems();
+        return labelled(Pod.class, Labels.CLUSTER, names);
     }
 
     /** All claims with the cluster's label. */
     List<PersistentVolumeClaim> claims(Names names) {
-        return client.persistentVolumeClaims().inNamespace(names.namespace())
-                .withLabel(Labels.CLUSTER, names.cluster()).list().getItems();
+        return labelled(PersistentVolumeClaim.class, Labels.CLUSTER, names);
+    }
+
+    private <T extends HasMetadata> List<T> labelled(Class<T> type, String label, Names names) {
+        return Selection.labelled(client, type, names.namespace(), Map.of(label, names.cluster())).items();
     }
 
     /** The cluster's object; null if there is none. */

@@ -12,7 +12,10 @@ import dev.synod.operator.act.AgentSecrets;
 import dev.synod.operator.act.BindingKeeper;
 import dev.synod.operator.act.Obstacle;
 import dev.synod.operator.api.ApiFailures;
+import dev.synod.operator.api.BoundedJson;
 import dev.synod.operator.api.Key;
+import dev.synod.operator.api.TolerantReading;
+import dev.synod.operator.api.UnreadableObjects;
 import dev.synod.operator.queue.Task.Outcome;
 import dev.synod.operator.sources.ClusterOffer;
 import dev.synod.operator.sources.Sources;
@@ -40,6 +43,8 @@ final class BindingPass {
     private static final Duration WAIT = Duration.ofSeconds(10);
     /** A ready binding shows a problem of the Secret that it copies only after this time. */
     private static final Duration LASTING = Duration.ofMinutes(1);
+    /** A message may quote a value of the spec. */
+    private static final int MESSAGE_LENGTH_MAX = 4_096;
 
     private final Tools tools;
     private final CoordinationBinding binding;
@@ -93,6 +98,12 @@ final class BindingPass {
         }
         Condition allowed = condition(CoordinationBindingStatus.ALLOWED, Truth.True, "Allowed",
                 "the cluster %s allows this namespace as agent:%s".formatted(named, entry.agent()));
+        String unreadable = TolerantReading.problem(binding);
+        if (!unreadable.isEmpty()) { // a default in its place could move new pods to other locks
+            tools.secrets().skip(cluster.names(), Key.of(binding));
+            return new Result(status(allowed, Truth.False, UnreadableObjects.REASON,
+                    UnreadableObjects.message(binding.getKind(), unreadable), null), new Outcome.Again(WAIT));
+        }
         if (cluster.tooOld() != null) {
             tools.secrets().skip(cluster.names(), Key.of(binding));
             return waiting(allowed, "ClusterTooOld", """
@@ -227,6 +238,7 @@ final class BindingPass {
                 .filter(old -> old.type().equals(type) && old.status() == status)
                 .map(Condition::lastTransitionTime).findFirst()
                 .orElse(now.truncatedTo(ChronoUnit.SECONDS).toString());
-        return new Condition(type, status, reason, message, since, binding.getMetadata().getGeneration());
+        return new Condition(type, status, reason, BoundedJson.shortened(message, MESSAGE_LENGTH_MAX), since,
+                binding.getMetadata().getGeneration());
     }
 }

@@ -178,6 +178,7 @@ public final class Bindings implements AgentSecrets.Copies {
         CoordinationBindingStatus status = result.status();
         if (status != null && !status.equals(binding.getStatus())) {
             binding.setStatus(status);
+            binding.getMetadata().getAdditionalProperties().clear(); // the API server would warn about them
             client.resource(binding).updateStatus();
             LOG.info("{}: binding: {}", key, status.problem());
         }

@@ -2,7 +2,6 @@ package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
-import dev.synod.crd.Labels;
 import dev.synod.operator.act.AgentSecretKeeper;
 import dev.synod.operator.act.AgentSecrets;
 import dev.synod.operator.act.Applier;
@@ -15,6 +14,7 @@ import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.act.Steps;
 import dev.synod.operator.api.ApiClients;
 import dev.synod.operator.api.ApiFailures;
+import dev.synod.operator.api.Watched;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.AgentNamespace;
 import dev.synod.operator.model.DesiredObjects;
@@ -35,17 +35,10 @@ import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
 import dev.synod.operator.status.Waiting;
 import dev.synod.operator.tls.MemberCertificates;
-import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.config.informer.Informer;
-import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
@@ -53,10 +46,7 @@ import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.RetryInfo;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import io.javaoperatorsdk.operator.processing.event.source.EventSource;
-import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
-import io.javaoperatorsdk.operator.processing.event.source.informer.TransformingItemStore;
 import java.net.HttpURLConnection;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -70,9 +60,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +77,8 @@ import org.slf4j.event.Level;
         // To release the resources of a deleted cluster without a finalizer, which a person might have to
         // remove.
         triggerReconcilerOnAllEvents = true,
-        informer = @Informer(onUpdateFilter = WakingChange.class))
+        // The library holds a whole page in memory, and each cluster may have 1.5 MiB.
+        informer = @Informer(onUpdateFilter = WakingChange.class, informerListLimit = 5))
 public final class CoordinationClusterReconciler implements Reconciler<CoordinationCluster> {
     /** Name of the controller, in metrics and logs. */
     public static final String NAME = "coordinationcluster";
@@ -109,6 +98,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private static final Set<Integer> AWAY = Set.of(429, HttpURLConnection.HTTP_BAD_GATEWAY,
             HttpURLConnection.HTTP_UNAVAILABLE, HttpURLConnection.HTTP_GATEWAY_TIMEOUT);
 
+    /** Half of the threads, so that the clusters of one namespace cannot keep all others waiting. */
+    static final int PASSES_IN_A_NAMESPACE_MAX = 8;
+
     private final Pass.Tools tools;
     private final AgentSecrets agentSecrets;
     private final Events events;
@@ -116,7 +108,10 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private final NamedLeaders leaders = new NamedLeaders();
     private final OlderDefinition definition = new OlderDefinition();
     private final Successors successors;
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final OwnedChanges owned;
+    private final Pace pace;
+    /** The number of running passes, for each namespace that has one. */
+    private final Map<String, Integer> underWay = new ConcurrentHashMap<>();
     private final NodeReader nodes;
     private final Map<Names, CoordinationClusterStatus> statuses = new ConcurrentHashMap<>();
     private final Map<Names, Waiting> waits = new ConcurrentHashMap<>();
@@ -128,9 +123,10 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
      * @param instance name of this operator's pod
      * @param leads whether this operator may act now
      */
-    public CoordinationClusterReconciler(KubernetesClient client, MemberAdmin members, Turns teams,
+    public CoordinationClusterReconciler(Watched.Scope scope, MemberAdmin members, Turns teams,
             OperatorSettings settings, String instance, BooleanSupplier leads, InstantSource clock,
             SecureRandom random) {
+        KubernetesClient client = scope.client();
         ApiReader reader = new ApiReader(client, clock);
         CertificateProblems problems = new CertificateProblems(clock);
         CertificateRequests requests = new CertificateRequests(client, problems, clock);
@@ -144,6 +140,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new Steps(client, members, UUID::randomUUID), members, settings, leads, System::nanoTime);
         this.nodes = new NodeReader(client);
         this.successors = new Successors(reader);
+        this.owned = new OwnedChanges(scope);
+        this.pace = new Pace(clock);
         this.events = new Events(client, clock, instance);
         this.clock = clock;
     }
@@ -151,46 +149,35 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     @Override
     public List<EventSource<?, CoordinationCluster>> prepareEventSources(
             EventSourceContext<CoordinationCluster> context) {
-        return List.of(successors,
-                waking(Pod.class, pod -> new PodBuilder().withMetadata(bare(pod)).build(), context),
-                waking(StatefulSet.class, set -> new StatefulSetBuilder().withMetadata(bare(set)).build(),
-                        context));
+        return List.of(successors, owned);
     }
 
-    /**
-     * A change of such an object triggers a pass for the cluster in its label. Nothing else is read from this
-     * cache, so it stores only names and versions.
-     */
-    private static <T extends HasMetadata> EventSource<?, CoordinationCluster> waking(Class<T> type,
-            UnaryOperator<T> stored, EventSourceContext<CoordinationCluster> context) {
-        return new InformerEventSource<>(
-                InformerEventSourceConfiguration.from(type, CoordinationCluster.class)
-                        .withLabelSelector(Labels.CLUSTER)
-                        .withSecondaryToPrimaryMapper(object -> Set.of(new ResourceID(
-                                object.getMetadata().getLabels().get(Labels.CLUSTER),
-                                object.getMetadata().getNamespace())))
-                        .withNamespacesInheritedFromController()
-                        .withItemStore(new TransformingItemStore<>(stored))
-                        .build(),
-                context);
-    }
-
-    private static ObjectMeta bare(HasMetadata object) {
-        ObjectMeta meta = object.getMetadata();
-        return new ObjectMetaBuilder().withName(meta.getName()).withNamespace(meta.getNamespace())
-                .withUid(meta.getUid()).withResourceVersion(meta.getResourceVersion())
-                .withGeneration(meta.getGeneration()).withLabels(meta.getLabels()).build();
+    /** What the framework keeps of a cluster. It lacks the spec and the status, so no pass may use it. */
+    public static CoordinationCluster cached(CoordinationCluster cluster) {
+        return WakingChange.bare(cluster);
     }
 
     @Override
-    public UpdateControl<CoordinationCluster> reconcile(CoordinationCluster cluster,
+    public UpdateControl<CoordinationCluster> reconcile(CoordinationCluster watched,
             Context<CoordinationCluster> context) {
-        underWay.incrementAndGet();
+        Names names = Names.of(watched);
+        int passes = underWay.merge(names.namespace(), 1, Integer::sum);
         try {
-            return pass(cluster, context);
+            if (context.isPrimaryResourceDeleted()) {
+                forget(names);
+                successors.lookFor(names);
+                return UpdateControl.noUpdate();
+            }
+            return passes > PASSES_IN_A_NAMESPACE_MAX ? later(Pace.CROWDED) : pass(names);
+        } catch (StackOverflowError e) { // an error would end the process for all teams
+            throw new IllegalStateException("a value of the cluster is too complex", e);
         } finally {
-            underWay.decrementAndGet();
+            underWay.computeIfPresent(names.namespace(), (_, count) -> count == 1 ? null : count - 1);
         }
+    }
+
+    private static UpdateControl<CoordinationCluster> later(Duration pause) {
+        return UpdateControl.<CoordinationCluster>noUpdate().rescheduleAfter(pause);
     }
 
     /** The Secrets of teams, which the passes leave to the turns of the queue. */
@@ -200,27 +187,27 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
 
     /** Whether no pass is running. */
     public boolean isIdle() {
-        return underWay.get() == 0;
+        return underWay.isEmpty();
     }
 
-    private UpdateControl<CoordinationCluster> pass(CoordinationCluster watched,
-            Context<CoordinationCluster> context) {
-        Names names = Names.of(watched);
-        if (context.isPrimaryResourceDeleted()) {
-            forget(names);
-            successors.lookFor(names);
-            return UpdateControl.noUpdate();
-        }
+    private UpdateControl<CoordinationCluster> pass(Names names) {
         if (!tools.leads().getAsBoolean()) {
             statuses.remove(names); // the active operator reports it
             waits.remove(names);
-            return UpdateControl.<CoordinationCluster>noUpdate().rescheduleAfter(Pace.STANDING_BY);
+            return later(Pace.STANDING_BY);
         }
-        CoordinationCluster cluster = latest(watched);
+        CoordinationCluster cluster;
+        try {
+            cluster = tools.reader().cluster(names);
+        } catch (KubernetesClientException e) {
+            LOG.warn("{}/{}: the cluster could not be read, and the operator tries again: {}",
+                    names.namespace(), names.cluster(), ApiFailures.message(e));
+            return later(Pace.WAITING);
+        }
         if (cluster == null || cluster.getMetadata().getDeletionTimestamp() != null) {
             // The garbage collector deletes all owned objects. Nothing must be created again meanwhile.
             forget(names);
-            return UpdateControl.<CoordinationCluster>noUpdate().rescheduleAfter(Pace.SETTLED);
+            return later(Pace.SETTLED);
         }
         Pass.Result result = new Pass(tools, cluster).run();
         CoordinationClusterStatus status = status(cluster, result);
@@ -231,7 +218,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         UpdateControl<CoordinationCluster> control = status.equals(cluster.getStatus())
                 ? UpdateControl.noUpdate()
                 : UpdateControl.patchStatus(withStatus(cluster, status));
-        return control.rescheduleAfter(Pace.after(result.outcome(), status));
+        return control.rescheduleAfter(pace.after(cluster, result, status));
     }
 
     /** The last status of each existing cluster; empty unless this operator is active. Any thread. */
@@ -239,22 +226,11 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         return Map.copyOf(statuses);
     }
 
-    /**
-     * Reads the object from the API server. The watched object may be as old as a dead connection that is not
-     * noticed yet. Null if the object was deleted.
-     */
-    private @Nullable CoordinationCluster latest(CoordinationCluster watched) {
-        try {
-            return tools.reader().cluster(Names.of(watched));
-        } catch (KubernetesClientException e) {
-            return watched; // the pass reads from the same API server, and reports the problem
-        }
-    }
-
     private void forget(Names names) {
         tools.members().forget(names);
         tools.secrets().forget(names);
         leaders.forget(names);
+        pace.forget(names);
         waits.remove(names);
         statuses.remove(names);
     }
@@ -264,9 +240,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
      * result.
      */
     @Override
-    public ErrorStatusUpdateControl<CoordinationCluster> updateErrorStatus(CoordinationCluster cluster,
+    public ErrorStatusUpdateControl<CoordinationCluster> updateErrorStatus(CoordinationCluster watched,
             Context<CoordinationCluster> context, Exception e) {
-        Names names = Names.of(cluster);
+        Names names = Names.of(watched);
         if (e instanceof KubernetesClientException answer && definition.isCauseOf(answer, clock.instant())) {
             return ErrorStatusUpdateControl.noStatusUpdate(); // the next pass writes a status that fits
         }
@@ -279,7 +255,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         }
         LOG.error("{}/{}: a pass failed unexpectedly, and the operator tries again", names.namespace(),
                 names.cluster(), e);
-        if (context.isPrimaryResourceDeleted()) {
+        CoordinationCluster cluster =
+                context.isPrimaryResourceDeleted() ? null : tools.reader().cluster(names);
+        if (cluster == null) {
             return ErrorStatusUpdateControl.noStatusUpdate();
         }
         DesiredObjects desired =

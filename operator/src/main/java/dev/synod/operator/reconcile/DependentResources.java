@@ -3,6 +3,7 @@ package dev.synod.operator.reconcile;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.DesiredObjects;

@@ -1,5 +1,6 @@
 package dev.synod.operator.reconcile;
 
+import dev.synod.operator.api.Selection;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -59,8 +60,7 @@ final class EventReader {
 
     private List<Event> read(String namespace, String uid) {
         try {
-            return client.events().v1().events().inNamespace(namespace).withField("regarding.uid", uid).list()
-                    .getItems();
+            return new Selection<>(client, Event.class, namespace, "", "regarding.uid=" + uid).items();
         } catch (KubernetesClientException e) {
             LOG.debug("{}: the operator cannot read events: {}", namespace, e.getMessage());
             return List.of();

@@ -13,15 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates expected failures for a condition. All others are bugs, and are thrown again. */
 public final class ExpectedFailures {
-    /** Status code for an object that validation refuses. */
-    private static final int UNPROCESSABLE = 422;
-
     private ExpectedFailures() {}
 
     /** Empty for a bug. */
     static Optional<PassResult.Failed> of(RuntimeException thrown) {
         return switch (thrown) {
             case Obstacle it -> failed(it.reason(), it.getMessage());
+            case KubernetesClientException it when ApiFailures.isUnreadable(it) ->
+                    failed(reason(it), ApiFailures.message(it));
             case KubernetesClientException it -> failed(reason(it), (it.getCode() > 0
                     ? "the API server refused the request: "
                     : "the API server did not respond: ") + ApiFailures.message(it));
@@ -39,7 +38,8 @@ public final class ExpectedFailures {
 
     /** Whether the API server understood the request and refuses it. */
     static boolean isRefusal(KubernetesClientException thrown) {
-        return thrown.getCode() == HttpURLConnection.HTTP_FORBIDDEN || thrown.getCode() == UNPROCESSABLE;
+        return thrown.getCode() == HttpURLConnection.HTTP_FORBIDDEN
+                || thrown.getCode() == ApiFailures.UNPROCESSABLE;
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.synod.operator.reconcile;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.operator.api.TolerantReading;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;

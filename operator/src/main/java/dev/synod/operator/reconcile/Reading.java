@@ -5,6 +5,7 @@ import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.act.Obstacle;
 import dev.synod.operator.act.Ownership;
 import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;

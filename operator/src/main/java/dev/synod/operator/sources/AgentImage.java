@@ -1,6 +1,7 @@
 package dev.synod.operator.sources;
 
 import dev.synod.crd.Labels;
+import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.SidecarContainer;
@@ -38,8 +39,9 @@ public record AgentImage(String image, Map<String, Set<String>> versions) {
             return new AgentImage(desired, Map.of(desired, reported));
         }
         Map<String, Set<String>> versions = new HashMap<>();
-        List<Pod> pods = client.pods().inNamespace(names.namespace())
-                .withLabel(Labels.CLUSTER, names.cluster()).list().getItems();
+        List<Pod> pods = Selection
+                .labelled(client, Pod.class, names.namespace(), Map.of(Labels.CLUSTER, names.cluster()))
+                .items();
         for (Pod pod : pods) {
             String known = cluster.versions().get(pod.getMetadata().getName());
             List<String> version = known == null ? List.of() : List.of(known);

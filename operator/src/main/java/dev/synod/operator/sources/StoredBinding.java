@@ -15,7 +15,8 @@ import java.util.Objects;
 /**
  * What the operator remembers of a binding.
  *
- * @param json the binding without labels and annotations. As text it needs less memory, and has a known size
+ * @param json the binding without labels and annotations, but with what could not be read. As text it needs
+ *     less memory, and has a known size
  */
 public record StoredBinding(Names cluster, Instant created, State state, String json) implements Summary {
     private static final KubernetesSerialization TYPES = new KubernetesSerialization();
@@ -41,7 +42,7 @@ public record StoredBinding(Names cluster, Instant created, State state, String 
         bare.setMetadata(new ObjectMetaBuilder().withNamespace(meta.getNamespace()).withName(meta.getName())
                 .withUid(meta.getUid()).withResourceVersion(meta.getResourceVersion())
                 .withGeneration(meta.getGeneration()).withDeletionTimestamp(meta.getDeletionTimestamp())
-                .build());
+                .withAdditionalProperties(meta.getAdditionalProperties()).build());
         bare.setSpec(binding.getSpec());
         bare.setStatus(binding.getStatus());
         var cluster = binding.getSpec().cluster();

@@ -53,7 +53,8 @@ public final class StatusBuilder {
     /** A member that restarts, or an application that waited for the first leader, recovers sooner. */
     private static final Duration STALLS_AFTER = Duration.ofMinutes(5);
     /** Failures that only a person can end. Others may pass, such as a refusal by a starting API server. */
-    private static final Set<String> MISTAKES = Set.of("InvalidSpec", "InvalidRequest", "NameTaken");
+    private static final Set<String> MISTAKES =
+            Set.of("InvalidSpec", "Unreadable", "InvalidRequest", "NameTaken");
 
     private final DesiredObjects desired;
     private final @Nullable Long generation;

@@ -9,29 +9,40 @@ import dev.synod.crd.CoordinationClusterStatus.State;
 import dev.synod.crd.CoordinationClusterStatus.Upgrade;
 import dev.synod.operator.act.Keepers;
 import dev.synod.operator.act.ScriptedApi;
+import dev.synod.operator.api.Watched;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ErrorStatusUpdateControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetryExecution;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens if the API server refuses the status of a pass. */
+/** When passes run, and what happens if the API server refuses their status. */
 final class CoordinationClusterReconcilerTest {
     private static final String PATH =
             "/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/orders";
@@ -40,16 +51,23 @@ final class CoordinationClusterReconcilerTest {
     private MemberAdmin members;
     private CoordinationClusterReconciler reconciler;
     private boolean leads = true;
+    private Runnable whenAsked = () -> {};
+    private Instant now = Instant.now();
 
     @BeforeEach
     void start() throws IOException {
         api = new ScriptedApi();
         members = new MemberAdmin();
-        reconciler = new CoordinationClusterReconciler(api.client, members,
+        reconciler = new CoordinationClusterReconciler(
+                new Watched.Scope(api.client, Set.of(), new SimpleMeterRegistry()), members,
                 Keepers.turns(InstantSource.system()),
                 new OperatorSettings("synod/sidecar:1", "synod-system", Map.of("app", "operator")), "test",
-                () -> leads,
-                InstantSource.system(), new SecureRandom());
+                this::leads, () -> now, new SecureRandom());
+    }
+
+    private boolean leads() {
+        whenAsked.run();
+        return leads;
     }
 
     @AfterEach
@@ -109,6 +127,76 @@ final class CoordinationClusterReconcilerTest {
         cluster.setStatus(status.withCheckedAt("2001-01-01T00:00:00Z"));
         api.has(PATH, cluster);
         assertThat(sent(cluster).checkedAt()).isGreaterThanOrEqualTo(status.checkedAt());
+    }
+
+    @Test
+    void aClusterThatNeverStartsGetsAGrowingPauseUntilOneOfItsPodsChanges() {
+        api.has(PATH, cluster("first"));
+        List<Duration> pauses = Stream.generate(this::passAndWait).limit(35).toList();
+        assertThat(pauses).isSorted().contains(Duration.ofSeconds(1)).endsWith(Pace.STUCK_MAX,
+                Pace.STUCK_MAX);
+
+        api.has("/api/v1/namespaces/shop/pods/other", new PodBuilder().withNewMetadata().withName("other")
+                .withUid("pod").withResourceVersion("2").endMetadata().withNewSpec().endSpec().build());
+        assertThat(Stream.generate(this::passAndWait).limit(2)).containsOnly(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void aClusterThatHasRunKeepsItsPace() {
+        CoordinationCluster cluster = cluster("first");
+        cluster.getMetadata().setAnnotations(Map.of(Annotations.PAUSED, "true"));
+        cluster.setStatus(Serialization.unmarshal("epoch: 1", CoordinationClusterStatus.class));
+        api.has(PATH, cluster);
+        assertThat(Stream.generate(this::passAndWait).limit(8)).containsOnly(Pace.SETTLED);
+    }
+
+    private Duration passAndWait() {
+        Duration pause = Duration
+                .ofMillis(
+                        reconciler.reconcile(cluster("first"), context(0)).getScheduleDelay().orElseThrow());
+        now = now.plus(pause);
+        return pause;
+    }
+
+    @Test
+    void aSetThatAUserHasScaledToTwoBillionPodsIsOnlyPartlyExamined() {
+        api.has(PATH, cluster("first"));
+        Stream.generate(this::passAndWait).limit(4).forEach(_ -> {});
+        StatefulSet set = api.client.apps().statefulSets().withName("orders").require();
+        set.getSpec().setReplicas(Integer.MAX_VALUE);
+        api.has("/apis/apps/v1/namespaces/shop/statefulsets/orders", set);
+        assertThat(sent(cluster("first")).members()).hasSizeLessThan(200);
+    }
+
+    @Test
+    void aPodThatCannotBeReadStopsOnlyThePassOfItsClusterAndIsNamed() {
+        api.has(PATH, cluster("first"));
+        api.has("/api/v1/namespaces/shop/pods/huge", new PodBuilder().withNewMetadata().withName("huge")
+                .withFinalizers(Collections.nCopies(20_000, "a")).endMetadata().build());
+        assertThat(sent(cluster("first")).conditions()).filteredOn(it -> it.isTrue("Stalled")).singleElement()
+                .satisfies(
+                        it -> assertThat(it.message()).startsWith("the operator cannot read the Pod huge"));
+        assertThat(api.requests).allMatch(it -> it.path().endsWith("/events"));
+    }
+
+    @Test
+    void noPassUsesTheClusterInTheCacheOfTheFramework() {
+        api.has(PATH, cluster("first"));
+        api.answers("GET", 403);
+        assertThat(passAndWait()).isEqualTo(Pace.WAITING);
+        assertThat(api.requests).isEmpty();
+    }
+
+    @Test
+    void oneNamespaceGetsOnlyItsShareOfTheThreads() {
+        List<Optional<Long>> pauses = new ArrayList<>();
+        // Each pass starts the next one while it runs.
+        whenAsked = () -> pauses.add(reconciler.reconcile(cluster("first"), context(0)).getScheduleDelay());
+        leads = false;
+        whenAsked.run();
+        assertThat(pauses).hasSize(CoordinationClusterReconciler.PASSES_IN_A_NAMESPACE_MAX + 1)
+                .startsWith(Optional.of(Pace.CROWDED.toMillis()));
+        assertThat(reconciler.isIdle()).isTrue();
     }
 
     @Test
@@ -180,6 +268,7 @@ final class CoordinationClusterReconcilerTest {
 
     @Test
     void aStatusThatIsRefusedRepeatedlyIsShortened() {
+        api.has(PATH, cluster("first"));
         assertThat(List.of(403, 422, 500)).allSatisfy(code -> assertThat(told(code, 3)).hasValueSatisfying(
                 sent -> assertThat(sent.getStatus().conditions())
                         .anySatisfy(each -> assertThat(each.message()).contains("a duplicate entry"))));

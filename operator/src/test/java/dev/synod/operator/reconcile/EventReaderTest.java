@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class EventReaderTest {
     private static final Instant NOON = Instant.parse("2026-11-23T12:00:00Z");
     private static final String ABOUT_THE_POD =
-            "/apis/events.k8s.io/v1/namespaces/shop/events?fieldSelector=regarding.uid%3Dpod";
+            "/apis/events.k8s.io/v1/namespaces/shop/events?fieldSelector=regarding.uid%3Dpod&limit=500";
 
     private KubernetesMockServer server;
     private KubernetesClient client;

@@ -9,6 +9,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.State;
 import dev.synod.operator.act.ScriptedApi;
+import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Clusters;
@@ -30,6 +31,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -572,11 +574,11 @@ final class PassTest {
     }
 
     private static CoordinationCluster read(String spec) {
-        return TolerantReading.serialization().unmarshal("""
+        return TolerantReading.serialization().unmarshal(Serialization.unmarshal("""
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: orders, namespace: shop, uid: cluster-1}
-                """ + spec, CoordinationCluster.class);
+                """ + spec, JsonNode.class).toString(), CoordinationCluster.class);
     }
 
     private static CoordinationCluster cluster(int voters) {

@@ -57,8 +57,16 @@ final class WakingChangeTest {
         assertThat(wakes()).isTrue();
     }
 
+    @Test
+    void theCacheKeepsOnlyTheBeginningOfARequest() {
+        now.getMetadata().setAnnotations(Map.of(Annotations.RESTART, "x".repeat(100_000), "other", "y"));
+        CoordinationCluster cached = WakingChange.bare(now);
+        assertThat(cached.getMetadata().getAnnotations().toString()).hasSizeLessThan(300);
+        assertThat(new WakingChange().accept(now, cached)).isFalse();
+    }
+
     private boolean wakes() {
-        return new WakingChange().accept(now, before);
+        return new WakingChange().accept(now, WakingChange.bare(before));
     }
 
     private static CoordinationCluster cluster() {

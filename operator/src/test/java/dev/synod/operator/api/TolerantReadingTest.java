@@ -1,17 +1,25 @@
-package dev.synod.operator.reconcile;
+package dev.synod.operator.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.synod.crd.CoordinationCluster;
 import io.fabric8.kubernetes.api.model.DefaultKubernetesResourceList;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.WatchEvent;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Clusters with values that do not fit the Java types. */
+/** Objects with values that do not fit the Java types. */
 final class TolerantReadingTest {
+    private static final String DEEP = "[".repeat(9_000) + "]".repeat(9_000);
+
     private final KubernetesSerialization serialization = TolerantReading.serialization();
 
     @Test
@@ -59,19 +67,49 @@ final class TolerantReadingTest {
     }
 
     @Test
-    void aHundredWrongValuesAreReportedAsSeventeenProblems() {
-        String wrong = "{name: a, tty: [1]}, ".repeat(100);
-        assertThat(TolerantReading.problems(read("spec: {template: {spec: {containers: [" + wrong + "]}}}")))
-                .hasSize(17);
+    void afterSixteenWrongValuesTheWholeFieldIsLeftOut() {
+        CoordinationCluster cluster = read("spec: {voters: {replicas: 5}, template: {spec: {containers: ["
+                + "{name: a, tty: [1]}, ".repeat(100) + "]}}}");
+        assertThat(TolerantReading.problems(cluster)).hasSize(17);
+        assertThat(cluster.getSpec().template()).isNull();
+        assertThat(cluster.getSpec().voters().replicas()).isEqualTo(5);
     }
 
     @Test
     void aPartIsReadUnlessItOrAnEnclosingPartWasLeftOut() {
         assertThat(TolerantReading.isRead(read("spec: {storage: {retention: 7}}"), "spec.tls")).isTrue();
-        for (String spec : List.of("{tls: {provider: Vault}}", "{tls: [1]}", "[1]", "{template: {spec:"
-                + " {containers: [" + "{name: a, tty: [1]}, ".repeat(100) + "]}}}")) {
+        for (String spec : List.of("{tls: {provider: Vault}}", "{tls: [1]}", "[1]")) {
             assertThat(TolerantReading.isRead(read("spec: " + spec), "spec.tls")).as(spec).isFalse();
         }
+    }
+
+    @Test
+    void aQuantityThatWouldTakeMinutesToCalculateIsLeftOut() {
+        assertThat(TolerantReading.problems(read("""
+                spec:
+                  sidecar: {resources: {limits: {cpu: "%s"}}}
+                  template: {spec: {overhead: {cpu: "1e99999999", memory: 0.5}}}
+                """.formatted("1".repeat(100_000))))).hasSize(2)
+                .allMatch(it -> it.length() < 200 && it.endsWith("allowed: a quantity such as 500m or 1Gi"));
+    }
+
+    @Test
+    void aClusterInAWatchOfTheFrameworkIsReadWhateverIsInIt() {
+        WatchEvent change = serialization.unmarshal("""
+                {"type": "ADDED", "object": {"metadata": {"name": "a"}, "spec": {"tls": %s}}}"""
+                .formatted(DEEP), WatchEvent.class);
+        assertThat(TolerantReading.problems((CoordinationCluster) change.getObject()))
+                .containsExactly("spec.tls is nested too deeply; allowed: 64 levels");
+    }
+
+    @Test
+    void anObjectOfAnotherKindIsReadCompletelyOrNotAtAll() {
+        assertThatExceptionOfType(KubernetesClientException.class)
+                .isThrownBy(() -> serialization.unmarshal("""
+                        {"metadata": {"name": "web"}, "spec": {"deep": %s}}""".formatted(DEEP), Pod.class))
+                .matches(ApiFailures::isUnreadable)
+                .withMessageStartingWith(
+                        "the operator cannot read the Pod web: spec.deep is nested too deeply");
     }
 
     @Test
@@ -88,8 +126,8 @@ final class TolerantReadingTest {
     void aListIsReadWhateverIsInIt() {
         DefaultKubernetesResourceList<CoordinationCluster> list = serialization.unmarshal("""
                 {"kind": "CoordinationClusterList", "apiVersion": "synod.dev/v1alpha1", "items": [
-                 {"metadata": {"name": "a"}, "spec": {"storage": {"retention": 7}}},
-                 {"metadata": {"name": "b"}, "spec": {}}]}""", Clusters.class);
+                 {"metadata": {"name": "a"}, "spec": {"storage": {"retention": %s}}},
+                 {"metadata": {"name": "b"}, "spec": {}}]}""".formatted(DEEP), Clusters.class);
         assertThat(list.getItems()).hasSize(2);
     }
 
@@ -99,10 +137,10 @@ final class TolerantReadingTest {
     }
 
     private CoordinationCluster read(String rest) {
-        return serialization.unmarshal("""
+        return serialization.unmarshal(Serialization.unmarshal("""
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationCluster
                 metadata: {name: orders, namespace: shop}
-                """ + rest, CoordinationCluster.class);
+                """ + rest, JsonNode.class).toString(), CoordinationCluster.class);
     }
 }
