@@ -215,6 +215,13 @@ groups:
         annotations:
           summary: "The operator in {{ $labels.namespace }} lacks the memory for all {{ $labels.cache }}, and ignores new ones."
           runbook_url: docs/operate/alerts.md#synodoperatorfull
+      - alert: SynodOperatorStale
+        expr: max by (namespace) (synod_operator_cache_stale) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The operator in {{ $labels.namespace }} gets no changes from the API server."
+          runbook_url: docs/operate/alerts.md#synodoperatorstale
       # Only the API server knows that its calls do not arrive. A ReplicaSet pauses for up to 1,000 s.
       - alert: SynodWebhookUnreachable
         expr: |-

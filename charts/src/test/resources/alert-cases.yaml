@@ -189,6 +189,12 @@ SynodOperatorFull:
   silent:
     # Somebody has deleted the objects, and the next list finds that out.
     - ['synod_operator_cache_full{ACTIVE, cache="bindings"} 1 1 0x40']
+SynodOperatorStale:
+  fires:
+    - ['synod_operator_cache_stale{ACTIVE, cache="candidates"} 1']
+  silent:
+    # An API server that has just started fills its own cache.
+    - ['synod_operator_cache_stale{ACTIVE, cache="candidates"} 1 1 0x40']
 SynodWebhookUnreachable:
   fires:
     # The pauses of a ReplicaSet double from 5 ms to 1,000 s.

@@ -29,7 +29,7 @@ final class AlertsTest {
     private static final Set<String> LATER = Set.of("SynodMembersNotScraped", "SynodCertificateExpiring",
             "SynodBackupStale", "SynodMajorityOnOneNode", "SynodNotFaultTolerant");
     private static final Set<String> OF_THE_OPERATOR =
-            Set.of("SynodNoOperator", "SynodWebhookOverloaded", "SynodOperatorFull",
+            Set.of("SynodNoOperator", "SynodWebhookOverloaded", "SynodOperatorFull", "SynodOperatorStale",
                     "SynodWebhookUnreachable");
 
     @TempDir Path folder;

@@ -7,6 +7,7 @@ import dev.synod.operator.api.Watched;
 import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
+import dev.synod.operator.health.Readiness;
 import dev.synod.operator.inject.Webhook;
 import dev.synod.operator.leader.LeaderLabels;
 import dev.synod.operator.members.MemberAdmin;
@@ -77,6 +78,7 @@ final class Running {
     private final LeaderLabels labels;
     private final AgentSurvey survey;
     private final @Nullable Webhook webhook;
+    private final Readiness readiness;
     private final ProbeServer probes;
     /** The framework cannot be asked for this, because it does not respond until the start has ended. */
     private volatile boolean isStarted;
@@ -114,6 +116,9 @@ final class Running {
         sources.start();
         labels = LeaderLabels.start(scope, config.pod(), this::leads);
         survey = new AgentSurvey(scope, sources, new Events(client, clock, config.pod()), this::podChanged);
+        readiness = webhook == null
+                ? new Readiness(labels::problem, () -> "", () -> true)
+                : new Readiness(labels::problem, sources::problem, webhook::readsWork);
         probes = ProbeServer.start(config.listen(), this::notLive, this::notReady,
                 new ClusterMetrics(registry, reconciler::statuses, this::leads,
                         webhook == null ? Map::of : webhook.refused()::durations, clock)::scrape);
@@ -235,13 +240,11 @@ final class Running {
         return lease == null || !stuck.isEmpty() ? stuck : lease.problem();
     }
 
-    /**
-     * The Service of the webhook must not choose a pod that cannot admit pods, and a rollout must not stop
-     * the active operator before the next one can move labels.
-     */
+    /** The Service of the webhook must not choose a pod that cannot admit pods. */
     private String notReady() {
-        return Stream.of(isStarted ? "" : "the operator is starting", notLive(), labels.problem(),
-                webhook == null ? "" : webhook.problem()).filter(it -> !it.isEmpty()).findFirst().orElse("");
+        return Stream.of(isStarted ? "" : "the operator is starting", notLive(),
+                webhook == null ? "" : webhook.problem()).filter(it -> !it.isEmpty()).findFirst()
+                .orElseGet(readiness::problem);
     }
 
     /** The number of passes so far, over all clusters. */

@@ -8,12 +8,14 @@ import dev.synod.node.testing.PortBlock;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.model.Clusters;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfigurationBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -98,6 +100,36 @@ final class OutageTest {
         assertThat(ends).isEmpty();
     }
 
+    @Test
+    void itStaysReadyWithoutWatchesForAsLongAsReadsWork() throws Exception {
+        api.has("/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/synod",
+                new MutatingWebhookConfigurationBuilder().withNewMetadata().withName("synod").endMetadata()
+                        .addNewWebhook().withNewClientConfig().withNewService("webhook", "shop", "/", 443)
+                        .endClientConfig().endWebhook().build());
+        Running operator = operator(Map.of("SYNOD_WEBHOOK_CONFIGURATION", "synod",
+                "SYNOD_WEBHOOK_LISTEN", "127.0.0.1:0"));
+        try {
+            await().atMost(SOON).until(() -> probe("ready") == 200);
+            api.fillsItsCache(true);
+            await().atMost(SOON).until(() -> staleCaches() == 5);
+            assertThat(probe("ready")).isEqualTo(200);
+
+            api.isAway(true);
+            await().atMost(SOON).until(() -> probe("ready") == 503);
+            api.isAway(false);
+            await().atMost(SOON).until(() -> probe("ready") == 200);
+            api.fillsItsCache(false);
+            await().atMost(SOON).until(() -> staleCaches() == 0);
+        } finally {
+            operator.stop();
+        }
+    }
+
+    private long staleCaches() throws IOException, InterruptedException {
+        return get("/metrics").body().lines().filter(it -> it.matches("synod_operator_cache_stale.* 1.0"))
+                .count();
+    }
+
     private void refuseForLong() {
         int before = api.refused();
         api.isAway(true);
@@ -108,17 +140,27 @@ final class OutageTest {
     }
 
     private Running operator() throws IOException {
-        return Running.start(OperatorConfig.of(Map.of(
+        return operator(Map.of());
+    }
+
+    private Running operator(Map<String, String> more) throws IOException {
+        Map<String, String> settings = new HashMap<>(Map.of(
                 OperatorConfig.IMAGE, "synod.example/none:1",
                 OperatorConfig.NAMESPACE, "shop",
                 OperatorConfig.WATCHED, "shop",
                 OperatorConfig.LEASE, "operator",
-                OperatorConfig.LISTEN, "127.0.0.1:" + port), "test"), api.config(), () -> ends.add("ended"));
+                OperatorConfig.LISTEN, "127.0.0.1:" + port));
+        settings.putAll(more);
+        return Running.start(OperatorConfig.of(settings, "test"), api.config(), () -> ends.add("ended"));
     }
 
     private int probe(String kind) throws IOException, InterruptedException {
-        return http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/healthz/" + kind))
-                .build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+        return get("/healthz/" + kind).statusCode();
+    }
+
+    private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+        return http.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     private void awaitBegun(String cluster) {

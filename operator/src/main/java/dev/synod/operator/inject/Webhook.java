@@ -45,7 +45,6 @@ public final class Webhook implements AutoCloseable {
     private final HttpsServer server;
     private final WebhookTrust trust;
     private final RefusedPods refused;
-    private final Sources sources;
     private final ReviewQueue queue;
     private final Reviews reviews;
     private final Timer times;
@@ -64,7 +63,6 @@ public final class Webhook implements AutoCloseable {
             MeterRegistry registry, InstantSource clock) {
         this.server = server;
         this.trust = trust;
-        this.sources = sources;
         this.refused = new RefusedPods(clock);
         this.queue = new ReviewQueue(registry);
         this.reviews = new Reviews(new Admission(pulling, refused), new AgentLookup(sources), queue);
@@ -174,10 +172,14 @@ public final class Webhook implements AutoCloseable {
         }
     }
 
-    /** Why this process cannot admit pods; empty if it can. */
+    /** Why the API server cannot call this process; empty if it can. */
     public String problem() {
-        String untrusted = trust.problem();
-        return untrusted.isEmpty() ? sources.problem() : untrusted;
+        return trust.problem();
+    }
+
+    /** Whether it could admit pods without its caches, by reading from the API server. */
+    public boolean readsWork() {
+        return trust.readsWork();
     }
 
     /** The workloads whose pods this process refuses. */

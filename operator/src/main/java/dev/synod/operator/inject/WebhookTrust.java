@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
@@ -29,6 +30,8 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     private static final String ALIAS = "webhook";
     /** The prefix of a second configuration that sorts before those of meshes. Others work without it. */
     private static final String EARLY = "0-";
+    /** Three rounds, and the time for the retries of one. */
+    private static final Duration READ_AGE_MAX = Duration.ofSeconds(20);
 
     private final KubernetesClient client;
     private final String name;
@@ -36,6 +39,8 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     private final InstantSource clock;
     /** The name of the Service; empty until the API server trusts this process. */
     private volatile String host = "";
+    /** When the API server last answered a read; null if it never has. */
+    private volatile @Nullable Long readNanos;
     private final Map<String, String> problems = new ConcurrentHashMap<>();
 
     WebhookTrust(KubernetesClient client, String name, WebhookCertificate certificate, InstantSource clock) {
@@ -50,6 +55,12 @@ final class WebhookTrust extends X509ExtendedKeyManager {
         return host.isEmpty()
                 ? "the API server does not trust the webhook yet. " + problems.getOrDefault(name, "")
                 : "";
+    }
+
+    /** Whether the regular reads of the configurations show that reads of single objects work. */
+    boolean readsWork() {
+        Long read = readNanos;
+        return read != null && System.nanoTime() - read < READ_AGE_MAX.toNanos();
     }
 
     /** Adds the authority to the configurations if it is missing, as after a start or a replacement. */
@@ -79,6 +90,7 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     private String update(String which) {
         var configurations = client.admissionRegistration().v1().mutatingWebhookConfigurations();
         var configuration = configurations.withName(which).get();
+        readNanos = System.nanoTime();
         if (configuration == null) {
             return "MutatingWebhookConfiguration %s does not exist; the chart creates it".formatted(which);
         }

@@ -81,6 +81,7 @@ public final class ScriptedApi implements AutoCloseable {
     private final AtomicInteger untilLost = new AtomicInteger(-1);
     private final AtomicInteger refused = new AtomicInteger();
     private volatile boolean away;
+    private volatile boolean fillsItsCache;
     /** A field of statuses that the definition lacks; empty for none. */
     private volatile String undeclared = "";
 
@@ -134,6 +135,14 @@ public final class ScriptedApi implements AutoCloseable {
         away = now;
         if (now) {
             watches.keySet().forEach(watch -> watch.close(1001, "away"));
+        }
+    }
+
+    /** From now on answers watches with 429, and ends the open ones; or stops doing so. */
+    public void fillsItsCache(boolean now) {
+        fillsItsCache = now;
+        if (now) {
+            watches.keySet().forEach(watch -> watch.close(1001, "no cache"));
         }
     }
 
@@ -201,7 +210,9 @@ public final class ScriptedApi implements AutoCloseable {
                 return answer(201, body);
             }
             if (uri.getQuery() != null && uri.getQuery().contains("watch=true")) {
-                return new MockResponse().withWebSocketUpgrade(new Watch(path));
+                return fillsItsCache
+                        ? answer(429, status(429)).setHeader("Retry-After", "1")
+                        : new MockResponse().withWebSocketUpgrade(new Watch(path));
             }
             if (path.endsWith("/status") && !undeclared.isEmpty()
                     && tree(body).path("status").has(undeclared)) {
