@@ -188,6 +188,19 @@ def many_bindings(company):
     report("both operators work with 6,000 bindings")
 
 
+def unreadable_binding(company):
+    """The API server accepts any value in this field. The binding stays during all later trials."""
+    team, cpu = company.add_namespace("odd"), []
+    for _ in range(200):
+        cpu = [cpu]
+    spec = {"cluster": {"namespace": CLUSTER, "name": "shared"}, "agent": {"resources": {"requests": {"cpu": cpu}}}}
+    company.create("CoordinationBinding", team, "shared", spec)
+    operators = company.operators.values()
+    until(lambda: all("synod_operator_unreadable{" in it.get("/metrics") for it in operators), "both name it")
+    until(lambda: "is nested too deeply" in company.admit(team), "its pods are refused with the reason")
+    report("a binding that cannot be read is named")
+
+
 def documented_metrics(company):
     texts = [(TREE / it).read_text() for it in ["docs/operate/metrics.md", "charts/synod/files/alerts.yaml"]]
     names, served = set(re.findall(r"synod_operator_\w+", "".join(texts))), company.operators[0].get("/metrics")
@@ -267,6 +280,7 @@ def main():
     company = Company()
     for size in [(3, 30, 300), (30, 300, 3000)] if FULL else [(1, 10, 36)]:
         grow(company, *size)
+    unreadable_binding(company)
     documented_metrics(company)
     bursts(company)
     remove_team(company, new_team(company, ""))
