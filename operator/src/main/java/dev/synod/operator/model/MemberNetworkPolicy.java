@@ -93,7 +93,7 @@ final class MemberNetworkPolicy {
      */
     private static IntStream declared(PodSpec application) {
         return Stream.concat(application.getInitContainers().stream(), application.getContainers().stream())
-                .flatMap(container -> container.getPorts().stream())
+                .flatMap(container -> container.getPorts().stream()).filter(Objects::nonNull)
                 .filter(port -> port.getProtocol() == null || port.getProtocol().equals("TCP"))
                 .map(ContainerPort::getContainerPort).filter(Objects::nonNull)
                 .mapToInt(Integer::intValue);

@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,7 +91,9 @@ final class MemberPod {
         if (zookeeper != null) {
             values.put(SidecarContainer.ZOOKEEPER, zookeeper);
         }
-        container.getEnv().forEach(variable -> values.remove(variable.getName()));
+        // The definition accepts a variable without a name. The API server reports it for the StatefulSet.
+        container.getEnv().stream().filter(Objects::nonNull).map(EnvVar::getName).filter(Objects::nonNull)
+                .forEach(values::remove);
         List<EnvVar> added = values.entrySet().stream().map(entry -> new EnvVarBuilder()
                 .withName(entry.getKey()).withValue(entry.getValue()).build()).toList();
         ContainerBuilder result = new ContainerBuilder(container).addAllToEnv(added);

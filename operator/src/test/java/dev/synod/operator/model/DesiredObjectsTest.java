@@ -78,6 +78,13 @@ final class DesiredObjectsTest {
     }
 
     @Test
+    void emptyEntriesInATemplateAreLeftToTheApiServer() {
+        String spec = "template: {spec: {containers: [{name: app, env: [null, {}], ports: [null]}]}}";
+        assertThat(pod(spec).getContainers().getFirst().getEnv()).anyMatch(it -> it.getName() == null);
+        assertThat(Clusters.desired(spec).networkPolicy()).isNotNull();
+    }
+
+    @Test
     void probesAskTheProcessAndNeverTheCluster() {
         Container sidecar = pod("sidecar: {ports: {probes: 9403}}").getContainers().getFirst();
         assertThat(sidecar.getStartupProbe().getHttpGet().getPath()).isEqualTo("/healthz/started");
