@@ -168,7 +168,6 @@ public final class GroupClaim {
             LockClaim claim = lock.isShared() ? countLock : shards.lockOf(lock.shard());
             if (claim != null) {
                 claim.noticeLoss(ofToken);
-                hasTurn = true; // the client must learn of the loss before the next pong
             }
         });
     }
@@ -295,7 +294,9 @@ public final class GroupClaim {
     }
 
     private LockClaim request(GroupLock lock) {
-        return new LockClaim(session, owner, lock, this::handle, this::refused).request();
+        // A loss does not wait for a turn, because the client must learn of it before the next pong.
+        return new LockClaim(session, owner, lock, this::handle, this::refused, () -> hasTurn = true)
+                .request();
     }
 
     // ---- decisions ----------------------------------------------------------------------------------------

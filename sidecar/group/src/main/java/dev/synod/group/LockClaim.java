@@ -20,6 +20,7 @@ final class LockClaim implements ClaimOwner {
     private final GroupLock lock;
     private final Consumer<Runnable> events;
     private final Consumer<CallError> refused;
+    private final Runnable onLoss;
     private final Claim claim;
     private State state = State.REQUESTED;
     private long token;
@@ -27,13 +28,15 @@ final class LockClaim implements ClaimOwner {
     /**
      * @param events runs a change as an event of the replica
      * @param refused gets the error with which a request has ended
+     * @param onLoss runs in the event that finds the lock lost
      */
     LockClaim(ClaimSession session, GroupOwner owner, GroupLock lock, Consumer<Runnable> events,
-            Consumer<CallError> refused) {
+            Consumer<CallError> refused, Runnable onLoss) {
         this.owner = owner;
         this.lock = lock;
         this.events = events;
         this.refused = refused;
+        this.onLoss = onLoss;
         this.claim = Claim.toLock(session, this);
     }
 
@@ -65,9 +68,14 @@ final class LockClaim implements ClaimOwner {
         // As an event, it follows a grant that the claim has already reported.
         events.accept(() -> {
             if (state == State.HELD && token <= ofToken) {
-                withdraw();
+                lose();
             }
         });
+    }
+
+    private void lose() {
+        withdraw();
+        onLoss.run();
     }
 
     void reattached() {
@@ -95,7 +103,7 @@ final class LockClaim implements ClaimOwner {
 
     @Override
     public void lost(String cause) {
-        events.accept(this::withdraw);
+        events.accept(this::lose);
     }
 
     @Override

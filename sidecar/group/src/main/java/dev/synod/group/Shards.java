@@ -161,7 +161,7 @@ final class Shards {
     /** Takes each shard as far as it can go now. */
     void advance(Wishes wishes) {
         shards.values().forEach(this::followLock);
-        changes = 0; // grants and losses never wait
+        changes = 0; // the limit must not delay a loss
         for (Shard shard : shards.values()) {
             if (hasMoreToDo()) {
                 break;

@@ -157,6 +157,8 @@ final class Fleet {
         final BitSet failing = new BitSet();
         boolean ignoresSignals;
         boolean isBlind;
+        /** Whether its session reports the loss of a lock. */
+        boolean isAttached = true;
         /** Whether its member has release 0.8.0. */
         boolean hasOldMember;
         final PodStanding standing = new PodStanding(() -> nowNanos);
@@ -236,7 +238,7 @@ final class Fleet {
                     soon(() -> call.answered(grant.holder().token()));
                 }
             } else if (event instanceof StateEvent.LockLeft left && left.claimant().equals(own)
-                    && left.cause() == Cause.BROKEN) {
+                    && left.cause() == Cause.BROKEN && isAttached) {
                 claim.lost(Objects.requireNonNull(GroupLock.parse(left.name())), left.token());
             }
         }

@@ -90,6 +90,20 @@ final class GroupClaimTest {
     }
 
     @Test
+    void aLossThatIsFoundAfterAMoveOfTheSessionDoesNotWaitForATurn() {
+        Pod pod = fleet.settled(1, 1).getFirst();
+        pod.heldTurns = new ArrayList<>();
+        pod.isAttached = false;
+        fleet.apply(new Command.BreakLock(Request.NONE, GroupNames.stored(Fleet.GROUP, "shard-1-0"), 0, ""));
+        assertThat(pod.blocks).containsOnlyKeys(0);
+
+        pod.claim.reattached();
+        fleet.pass(1);
+
+        assertThat(pod.blocks).isEmpty();
+    }
+
+    @Test
     void theLocksAndKeysOfAnotherPrefixCannotHideAGroup() {
         Pod pod = fleet.settled(1, 4).getFirst();
         String prefix = "default/_synod-group/orders/";
