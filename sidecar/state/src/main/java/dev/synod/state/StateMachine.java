@@ -445,7 +445,7 @@ public final class StateMachine {
         return firstValues(range, _ -> true, limit, valueBytesMax);
     }
 
-    /** The same, but keys that are not wanted do not count. */
+    /** The same, but keys that are not wanted do not count. Their number adds to the cost. */
     public List<KeyValue> firstValues(KeyRange range, Predicate<String> wanted, int limit,
             int valueBytesMax) {
         return values.first(range, wanted, limit, valueBytesMax);

@@ -270,7 +270,7 @@ final class WatchConnection extends StreamConnection {
             channel.writeAndFlush(piece).addListener(written -> {
                 if (written.isSuccess()) {
                     // Later, so that the call is not entered again.
-                    channel.eventLoop().execute(() -> inTurn(() -> sent(line, end)));
+                    channel.eventLoop().execute(() -> sent(line, end));
                 } else {
                     channel.close();
                 }
@@ -300,7 +300,9 @@ final class WatchConnection extends StreamConnection {
             return;
         }
         if (items < line.items().size()) {
-            sendFrom(line, items);
+            // Only within a line. Between lines, the call must see that its client is ready for a message.
+            memory.clientIsNext(false);
+            inTurn(() -> sendFrom(line, items));
             return;
         }
         memory.set(0);
