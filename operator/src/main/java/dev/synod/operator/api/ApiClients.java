@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
-import io.fabric8.kubernetes.client.http.HttpClient.Builder;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
@@ -66,7 +65,8 @@ public final class ApiClients {
                 }).build();
     }
 
-    private static void followAuthorities(Builder builder, Config config) {
+    private static void followAuthorities(io.fabric8.kubernetes.client.http.HttpClient.Builder builder,
+            Config config) {
         try {
             builder.sslContext(SSLUtils.keyManagers(config), new TrustManager[] {new ReloadingTrust(config)});
         } catch (IOException | GeneralSecurityException e) {

@@ -28,10 +28,10 @@ public final class BoundedJson {
     /** The deepest objects of Kubernetes have about 20 levels. */
     static final int DEPTH_MAX = 64;
     static final int NAME_LENGTH_MAX = 1_024;
-    /** In one list or map, with all that it contains. A usual pod has about 500. */
-    static final int FIELD_VALUES_MAX = 10_000;
+    /** In one list or map, with all that it contains. The largest valid spec.access has about 27,000. */
+    static final int FIELD_VALUES_MAX = 30_000;
     /** For each of metadata, spec and status, so that a large spec cannot displace the status. */
-    static final int PART_VALUES_MAX = 20_000;
+    static final int PART_VALUES_MAX = 36_000;
     /** After this number of problems, whole fields of the parts are noted instead of single values. */
     static final int PROBLEMS_MAX = 16;
 

@@ -53,12 +53,23 @@ final class BoundedJsonTest {
 
     @Test
     void manyFieldsBelowTheLimitAreBoundedTogetherAndAnObjectKeepsItsName() throws IOException {
-        String fields = IntStream.range(0, 40).mapToObj(it -> "\"f" + it + "\": " + list(9_000))
+        String fields = IntStream.range(0, 40).mapToObj(it -> "\"f" + it + "\": " + list(17_000))
                 .collect(Collectors.joining(","));
         BoundedJson.Tree tree = read("{\"metadata\": {%s, \"name\": \"a\"}, %s}".formatted(fields, REST));
         assertThat(tree.object().path("metadata").fieldNames()).toIterable().containsExactly("f0", "f1",
                 "name");
         assertThat(tree.object().at("/status/z")).hasSize(1);
+    }
+
+    @Test
+    void theLargestAccessRulesThatTheDefinitionAllowsAreRead() throws IOException {
+        String rule = """
+                {"clients": %s, "namespace": "a", "prefixes": %s, "verbs": %s}""".formatted(list(16),
+                list(16), list(6));
+        String rules = "[" + (rule + ",").repeat(319) + rule + "]";
+        assertThat(read("""
+                {"spec": {"access": {"rules": %s, "zookeeper": {"rules": %s}}}}""".formatted(rules, rules))
+                .problems()).isEmpty();
     }
 
     @Test
