@@ -169,21 +169,25 @@ final class GeneratedObjectsOnApiServerTest {
     @Test
     void anUnreadableObjectIsNamedUntilItIsRepaired() throws IOException {
         assertThat(bind(odd, "deep", DEEP)).isTrue();
-        assertThat(create("api/v1", odd, "pods", """
-                {"metadata": {"name": "huge", "labels": {"synod.dev/agent-of": "deep"}},
-                 "spec": {"containers": [{"name": "a", "image": "a", "args": [%s""]}]}}"""
-                .formatted("\"\",".repeat(20_000)))).isTrue();
+        assertThat(create("api/v1", odd, "pods",
+                """
+                        {"metadata": {"name": "huge",
+                              "labels": {"synod.dev/agent-of": "deep", "synod.dev/cluster": "a"}},
+                         "spec": {"containers": [{"name": "a", "image": "a", "args": [%s""]}]}}"""
+                        .formatted("\"\",".repeat(40_000))))
+                .isTrue();
 
         await().atMost(SOON).untilAsserted(() -> assertThat(binding(odd, "deep").getStatus().problem())
                 .startsWith("the operator cannot read this CoordinationBinding: "
                         + "spec.agent.resources.requests.cpu is nested too deeply"));
         await().atMost(SOON).untilAsserted(() -> assertThat(get("/metrics")).contains(
                 "synod_operator_unreadable{cache=\"bindings\",object_name=\"deep\",object_namespace=\"" + odd,
-                "synod_operator_unreadable{cache=\"pods with agents\",object_name=\"huge\""));
+                "synod_operator_unreadable{cache=\"pods with agents\",object_name=\"huge\"",
+                "synod_operator_unreadable{cache=\"pods of clusters\",object_name=\"huge\""));
         await().atMost(SOON).untilAsserted(() -> assertThat(
                 new Selection<>(client, Event.class, odd, "", "reason=Unreadable").items())
                 .extracting(it -> it.getRegarding().getKind() + " " + it.getRegarding().getName())
-                .containsExactlyInAnyOrder("CoordinationBinding deep", "Pod huge"));
+                .containsOnly("CoordinationBinding deep", "Pod huge"));
 
         api.kubectlSucceeds("", "-n", odd, "delete", "pod", "huge");
         api.kubectlSucceeds("", "-n", odd, "patch", "coordinationbinding", "deep", "--type=merge", "-p", """

@@ -68,7 +68,7 @@ final class AllowedAgentsKeeper {
     /** A kubelet updates the volumes of a pod at once when the pod changes, and otherwise after a minute. */
     private void hurry(DesiredObjects desired, String version) {
         for (Pod pod : Selection.labelled(client, Pod.class, desired.names().namespace(), desired.selector())
-                .items()) {
+                .items(desired.names()::isPod)) {
             try {
                 new Patches(client).annotation(pod, CHANGED, version);
             } catch (KubernetesClientException e) {

@@ -36,6 +36,11 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
     interface Target<R extends HasMetadata> {
         void put(Received<R> object);
 
+        /** Called for a new or changed object that a watch reports. */
+        default void changed(Received<R> object) {
+            put(object);
+        }
+
         /** Called for a deletion that a watch reports, with the last version. */
         default void deleted(Received<R> object) {
             remove(object.key());
@@ -211,7 +216,7 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
             throw new KubernetesClientException(status.getMessage(), code, status);
         }
         switch (change.type()) {
-            case "ADDED", "MODIFIED" -> target.put(selection.converted(change.tree()));
+            case "ADDED", "MODIFIED" -> target.changed(selection.converted(change.tree()));
             case "DELETED" -> target.deleted(selection.converted(change.tree()));
             default -> {} // a bookmark has only a version
         }
@@ -237,7 +242,7 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
             }
             case HttpURLConnection.HTTP_OK -> {
                 version = "";
-                warnOnce("a proxy before the API server does not pass WebSockets");
+                warnOnce("a proxy in front of the API server does not support WebSockets");
                 return POLL;
             }
             case HttpURLConnection.HTTP_GONE -> version = "";

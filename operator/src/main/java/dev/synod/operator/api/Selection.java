@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -53,14 +54,26 @@ public record Selection<R extends HasMetadata>(KubernetesClient client, Class<R>
      * @throws KubernetesClientException also if one of them cannot be read, or if they are too large together
      */
     public List<R> items() {
-        return items(ITEMS_BYTES_MAX);
+        return items(_ -> true);
     }
 
-    List<R> items(long bytesMax) {
+    /** The same for the objects with a needed name. Others are skipped if they are unreadable or too many. */
+    public List<R> items(Predicate<String> isNeeded) {
+        return items(isNeeded, ITEMS_BYTES_MAX);
+    }
+
+    List<R> items(Predicate<String> isNeeded, long bytesMax) {
         List<R> items = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
+        AtomicLong otherBytes = new AtomicLong();
         try {
             list(item -> {
+                if (!isNeeded.test(item.key().name())) {
+                    if (item.object() != null && otherBytes.addAndGet(item.bytes()) <= bytesMax / 10) {
+                        items.add(item.object());
+                    }
+                    return;
+                }
                 items.add(item.require());
                 if (bytes.addAndGet(item.bytes()) > bytesMax) {
                     throw Received.unreadable("""

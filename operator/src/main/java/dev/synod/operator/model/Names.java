@@ -150,6 +150,11 @@ public record Names(String cluster, String namespace) {
         return observer == null ? slot(PodSet.VOTERS, pod) : observer;
     }
 
+    /** Whether this is the name of a member's pod. */
+    public boolean isPod(String name) {
+        return slotOfPod(name) != null;
+    }
+
     /** The place of a claim; null if the claim does not belong to this cluster. */
     public @Nullable Slot slotOfClaim(String claim) {
         return claim.startsWith(VOLUME + "-") ? slotOfPod(claim.substring(VOLUME.length() + 1)) : null;

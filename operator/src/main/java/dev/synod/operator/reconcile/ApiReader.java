@@ -63,7 +63,7 @@ final class ApiReader {
                 // One more list, but only during a recovery or a restore.
                 bootstrap == null || !BootstrapRecord.notesRecovery(bootstrap)
                         ? List.of()
-                        : labelled(Pod.class, RecoveryPod.LABEL, names),
+                        : labelled(Pod.class, RecoveryPod.LABEL, names).items(),
                 at);
         return seen.unexplained(names).map(uid -> seen.with(events.about(namespace, uid, at))).orElse(seen)
                 .withLost(lostNodes.of(names, seen));
@@ -86,18 +86,19 @@ final class ApiReader {
         return client.apps().statefulSets().inNamespace(names.namespace()).withName(names.set(set)).get();
     }
 
-    /** All pods with the cluster's label. */
+    /** The pods of the members, and others with the cluster's label that can be read. */
     List<Pod> pods(Names names) {
-        return labelled(Pod.class, Labels.CLUSTER, names);
+        return labelled(Pod.class, Labels.CLUSTER, names).items(names::isPod);
     }
 
-    /** All claims with the cluster's label. */
+    /** The same for claims. */
     List<PersistentVolumeClaim> claims(Names names) {
-        return labelled(PersistentVolumeClaim.class, Labels.CLUSTER, names);
+        return labelled(PersistentVolumeClaim.class, Labels.CLUSTER, names)
+                .items(it -> names.slotOfClaim(it) != null);
     }
 
-    private <T extends HasMetadata> List<T> labelled(Class<T> type, String label, Names names) {
-        return Selection.labelled(client, type, names.namespace(), Map.of(label, names.cluster())).items();
+    private <T extends HasMetadata> Selection<T> labelled(Class<T> type, String label, Names names) {
+        return Selection.labelled(client, type, names.namespace(), Map.of(label, names.cluster()));
     }
 
     /** The cluster's object; null if there is none. */

@@ -29,8 +29,9 @@ final class OwnedChanges extends AbstractEventSource<Void, CoordinationCluster> 
     @Override
     public void start() {
         super.start();
-        triggers = List.of(new Triggers<>(scope, Pod.class, Labels.CLUSTER, this::changed),
-                new Triggers<>(scope, StatefulSet.class, Labels.CLUSTER, this::changed));
+        triggers = List.of(
+                new Triggers<>(scope, "pods of clusters", Pod.class, Labels.CLUSTER, this::changed),
+                new Triggers<>(scope, "sets of clusters", StatefulSet.class, Labels.CLUSTER, this::changed));
     }
 
     private void changed(HasMetadata object) {

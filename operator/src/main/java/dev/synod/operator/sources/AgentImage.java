@@ -41,7 +41,7 @@ public record AgentImage(String image, Map<String, Set<String>> versions) {
         Map<String, Set<String>> versions = new HashMap<>();
         List<Pod> pods = Selection
                 .labelled(client, Pod.class, names.namespace(), Map.of(Labels.CLUSTER, names.cluster()))
-                .items();
+                .items(names::isPod);
         for (Pod pod : pods) {
             String known = cluster.versions().get(pod.getMetadata().getName());
             List<String> version = known == null ? List.of() : List.of(known);

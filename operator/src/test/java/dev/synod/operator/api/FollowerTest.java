@@ -139,9 +139,18 @@ final class FollowerTest {
     void aListForADecisionFailsIfItsObjectsAreTooLargeTogether() {
         String large = object("a", 1, "{\"text\": \"" + "x".repeat(6_000) + "\"}");
         lists(1, large);
-        assertThat(selection.items(10_000)).hasSize(1);
+        assertThat(selection.items(_ -> true, 10_000)).hasSize(1);
         lists(1, large, large);
-        assertThatExceptionOfType(KubernetesClientException.class).isThrownBy(() -> selection.items(10_000))
+        assertThatExceptionOfType(KubernetesClientException.class)
+                .isThrownBy(() -> selection.items(_ -> true, 10_000))
                 .matches(ApiFailures::isUnreadable).withMessageContaining("configmaps in shop");
+    }
+
+    @Test
+    void objectsThatADecisionDoesNotNeedCannotFailItsList() {
+        String large = object("large", 1, "{\"text\": \"" + "x".repeat(6_000) + "\"}");
+        lists(1, object("small", 1, "{}"), object("deep", 1, DEEP), large, large, object("needed", 1, "{}"));
+        assertThat(selection.items("needed"::equals, 10_000)).extracting(it -> it.getMetadata().getName())
+                .containsExactly("small", "needed");
     }
 }

@@ -169,14 +169,27 @@ final class CoordinationClusterReconcilerTest {
     }
 
     @Test
-    void aPodThatCannotBeReadStopsOnlyThePassOfItsClusterAndIsNamed() {
+    void aMemberThatCannotBeReadStopsOnlyThePassOfItsClusterAndIsNamed() {
         api.has(PATH, cluster("first"));
-        api.has("/api/v1/namespaces/shop/pods/huge", new PodBuilder().withNewMetadata().withName("huge")
-                .withFinalizers(Collections.nCopies(20_000, "a")).endMetadata().build());
+        hasUnreadablePod("orders-0");
         assertThat(sent(cluster("first")).conditions()).filteredOn(it -> it.isTrue("Stalled")).singleElement()
                 .satisfies(
-                        it -> assertThat(it.message()).startsWith("the operator cannot read the Pod huge"));
+                        it -> assertThat(it.message())
+                                .startsWith("the operator cannot read the Pod orders-0"));
         assertThat(api.requests).allMatch(it -> it.path().endsWith("/events"));
+    }
+
+    @Test
+    void anotherPodWithTheLabelThatCannotBeReadStopsNothing() {
+        api.has(PATH, cluster("first"));
+        hasUnreadablePod("stray");
+        assertThat(sent(cluster("first")).conditions()).noneMatch(it -> it.isTrue("Stalled"));
+        assertThat(api.requests).anyMatch(it -> it.path().contains("/secrets"));
+    }
+
+    private void hasUnreadablePod(String name) {
+        api.has("/api/v1/namespaces/shop/pods/" + name, new PodBuilder().withNewMetadata().withName(name)
+                .withFinalizers(Collections.nCopies(40_000, "a")).endMetadata().build());
     }
 
     @Test
