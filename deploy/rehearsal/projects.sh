@@ -38,6 +38,7 @@ node_project() {
 # new_go_project NAME: it has its own cache of modules, and gets the other libraries from that of the user.
 new_go_project() {
     mkdir "$work/$1" && cd "$work/$1" || return
+    PATH=$(go -C "$tree/clients/go" env GOROOT)/bin:$PATH # an older Go would download this toolchain again
     GOPROXY=file://$(go env GOMODCACHE)/cache/download
     export GOPROXY GOMODCACHE=$work/$1.modules GOSUMDB=off GOFLAGS="${GOFLAGS:-} -trimpath" CGO_ENABLED=0
     go mod init example.com/app
@@ -104,7 +105,7 @@ build_java_projects() {
 
 plugin_version() { sed -n "s:.*<version.plugin.$1>\(.*\)</.*:\1:p" "$tree/pom.xml"; }
 
-# The local repository links to that of the user, which so gets the downloads but no release of Synod.
+# The local repository links to the user's one, except for dev/synod. So downloads are shared, but Synod is not installed.
 download_java_libraries() {
     local entry link modules='' older="io.grpc:grpc-bom:$old_grpc com.google.protobuf:protobuf-bom:$old_protobuf"
     mkdir -p "$work/java/repository/dev/synod"
