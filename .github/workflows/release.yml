@@ -66,6 +66,7 @@ jobs:
     needs: [test, full, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
+    environment: release
     permissions:
       contents: write
       packages: write
@@ -103,6 +104,8 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
+          # An earlier attempt has finished, and its files cannot be replaced.
+          [[ $(gh release view "$GITHUB_REF_NAME" --json isDraft --jq .isDraft) != false ]] || exit 0
           name=synod-${GITHUB_REF_NAME#v}
           mv published "$name"
           tar -czf "$name-all.tar.gz" "$name"

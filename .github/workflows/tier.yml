@@ -54,7 +54,7 @@ jobs:
           # The Docker that the tier systems starts would otherwise use this containerd.
           sudo systemctl stop docker.socket docker containerd
 
-      # A cache is never changed. So only one tier saves each, and it is one that fills the cache.
+      # A saved cache cannot be changed. So each is saved only by a tier that fills it completely.
       - id: maven
         uses: actions/cache/restore@v5
         with:
@@ -82,7 +82,8 @@ jobs:
         run: sudo --set-home env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/run ${FULL:+"$FULL"} "$TIER"
 
       - name: Take the caches back
-        run: sudo chown -R "$USER:" ~/caches
+        # A build in the background may still delete files.
+        run: sudo chown -R "$USER:" ~/caches || true
       - if: inputs.tier == 'build' && steps.maven.outputs.cache-hit != 'true'
         uses: actions/cache/save@v5
         with:

@@ -57,7 +57,7 @@ raise_network() {
         iptables -w -N SYNOD-E2E
         iptables -w -A SYNOD-E2E -i lo -j RETURN
         iptables -w -A SYNOD-E2E -s "$network" ! -d "$network" -j REJECT
-        # From the bridge, and the links to added nodes. Docker makes the machine drop all that no rule accepts.
+        # Accepts packets from the bridge and from added nodes, because Docker sets the policy of FORWARD to DROP.
         iptables -w -A SYNOD-E2E -i synod+ -d "$network" -j ACCEPT
         iptables -w -A SYNOD-E2E -d "$network" -j DROP
     fi
