@@ -13,6 +13,8 @@ import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
@@ -49,9 +51,9 @@ final class LargeWork {
                     .setRead(Operation.Read.newBuilder().setRange(prefix("k/")).setLimit(1)));
             beside.measure("commits of 100 ranges", () -> Calls.<CommitResponse>keep(16, Integer.MAX_VALUE,
                     SECONDS, tally, (call, observer) -> calls.values(call).commit(ranges, observer)));
-            beside.measure("deletion of 1,000 keys", () -> delete(calls, "k/00"));
-            beside.measure("deletion of 10,000 keys", () -> delete(calls, "k/1"));
-            beside.measure("deletion of 89,000 keys", () -> delete(calls, "k/"));
+            beside.measure("deletion of 1,000 keys", () -> delete(calls, tally, "k/00"));
+            beside.measure("deletion of 10,000 keys", () -> delete(calls, tally, "k/1"));
+            beside.measure("deletion of 89,000 keys", () -> delete(calls, tally, "k/"));
         }
     }
 
@@ -82,10 +84,17 @@ final class LargeWork {
         return KeyRange.newBuilder().setPrefix(prefix).build();
     }
 
-    /** Also waits for the compaction that may follow. */
-    private static void delete(Calls calls, String prefix) throws InterruptedException {
-        ValueServiceGrpc.newBlockingStub(calls.channel(0)).deleteRange(
-                DeleteRangeRequest.newBuilder().setNamespace(NAMESPACE).setRange(prefix(prefix)).build());
+    /** Also waits for the compaction that may follow. A large deletion may cause an election. */
+    private static void delete(Calls calls, Tally tally, String prefix) throws InterruptedException {
+        try {
+            ValueServiceGrpc.newBlockingStub(calls.channel(0)).deleteRange(
+                    DeleteRangeRequest.newBuilder().setNamespace(NAMESPACE).setRange(prefix(prefix)).build());
+        } catch (StatusRuntimeException e) {
+            if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
+                throw e;
+            }
+            tally.refused(e);
+        }
         Calls.hold(1);
     }
 }
