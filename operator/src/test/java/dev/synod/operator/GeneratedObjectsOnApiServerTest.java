@@ -156,13 +156,16 @@ final class GeneratedObjectsOnApiServerTest {
 
     /** The cluster has its StatefulSet, or its status says why not. A bug has the name of its exception. */
     private void awaitDecided(String name) {
-        await(name).atMost(SOON).pollDelay(Duration.ZERO).until(() -> {
+        await(name).atMost(SOON).pollDelay(Duration.ZERO).untilAsserted(() -> {
             var status = client.resources(CoordinationCluster.class).inNamespace(odd).withName(name).require()
                     .getStatus();
-            return status != null && status.conditions().stream().anyMatch(it -> {
-                assertThat(it.reason()).as("%s: %s", name, it.message()).doesNotEndWith("Exception");
-                return it.isTrue("Stalled") || it.isTrue("ReconciliationPaused");
-            }) || client.apps().statefulSets().inNamespace(odd).withName(name).get() != null;
+            assertThat(status).isNotNull();
+            assertThat(status.conditions()).noneMatch(it -> it.reason().endsWith("Exception"));
+            if (client.apps().statefulSets().inNamespace(odd).withName(name).get() == null) {
+                // The API server refuses an unknown field with the code of a temporary failure.
+                assertThat(status.conditions()).anyMatch(it -> it.isTrue("Stalled")
+                        || it.isTrue("ReconciliationPaused") || it.reason().equals("ApiServerError"));
+            }
         });
     }
 

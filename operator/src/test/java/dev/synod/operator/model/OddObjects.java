@@ -132,7 +132,7 @@ public final class OddObjects {
         return pod.toString();
     }
 
-    /** The same with values of any type, which an earlier webhook could put into a review. */
+    /** A pod with values of any type, which an earlier webhook could put into a review. */
     public String reviewedPod(String name, Map<String, String> labels) {
         ObjectNode pod = Serialization.unmarshal(pod(name, labels), ObjectNode.class);
         if (random.nextInt(4) == 0) {
