@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
 public final class TolerantReading {
     /** A field of the metadata that the API server never stores, so no user can set it. */
     private static final String NOTED = "synod.dev/unreadable";
+    /** Its StatefulSet and pods also get the sidecar and defaults, and must stay readable. */
+    private static final int TEMPLATE_VALUES_MAX = BoundedJson.FIELD_VALUES_MAX / 3;
     private static final int VALUE_LENGTH_MAX = 100;
     private static final int PROBLEM_LENGTH_MAX = 1_000;
 
@@ -59,7 +61,7 @@ public final class TolerantReading {
     }
 
     /**
-     * The same for a client that the framework uses.
+     * Returns the serialization for a client that the framework uses.
      *
      * @param cached what remains of each cluster in a list or a watch of the library, which only the
      *     framework uses. A store of its own cannot do that, because the framework would share it between the
@@ -77,7 +79,7 @@ public final class TolerantReading {
         return noted(object).entrySet().stream().map(it -> it.getKey() + " " + it.getValue()).toList();
     }
 
-    /** The same as one short text; empty if there is nothing. */
+    /** What could not be read, as one short text; empty if there is nothing. */
     public static String problem(HasMetadata object) {
         return text(noted(object));
     }
@@ -129,6 +131,11 @@ public final class TolerantReading {
     private static <R> @Nullable R readablePart(KubernetesSerialization types, ObjectNode object,
             Class<R> type, Map<String, String> problems) {
         dropLongQuantities(object, problems);
+        if (object.path("spec") instanceof ObjectNode spec
+                && values(spec.path("template")) > TEMPLATE_VALUES_MAX) {
+            spec.remove("template");
+            problems.put("spec.template", "has too many values; allowed: " + TEMPLATE_VALUES_MAX);
+        }
         for (int attempt = 0;; attempt++) {
             try {
                 return types.convertValue(object, type);
@@ -145,6 +152,10 @@ public final class TolerantReading {
                 ((ObjectNode) at(object, path.subList(0, steps - 1))).remove((String) path.get(steps - 1));
             }
         }
+    }
+
+    private static int values(JsonNode node) {
+        return 1 + node.valueStream().mapToInt(TolerantReading::values).sum();
     }
 
     /** These are text in Java, so {@link CheckedQuantity} does not see them. */

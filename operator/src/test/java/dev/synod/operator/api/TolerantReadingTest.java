@@ -42,6 +42,13 @@ final class TolerantReadingTest {
     }
 
     @Test
+    void aTemplateIsRefusedBeforeItsPodsWouldBeUnreadable() {
+        String spec = "spec: {template: {spec: {containers: [{args: [%s]}]}}}".formatted("a,".repeat(10_000));
+        assertThat(TolerantReading.problems(read(spec)))
+                .containsExactly("spec.template has too many values; allowed: 10000");
+    }
+
+    @Test
     void aValueOfAnotherDefinitionIsReportedWithTheAllowedOnes() {
         assertThat(TolerantReading.problems(read("spec: {storage: {retention: Archive}}"))).containsExactly(
                 "spec.storage.retention is \"Archive\"; allowed: one of [Retain, Delete]");
