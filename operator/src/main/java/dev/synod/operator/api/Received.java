@@ -23,7 +23,7 @@ record Received<R extends HasMetadata>(String kind, Key key, String uid, String 
      */
     R require() {
         if (object == null) {
-            throw unreadable("the operator cannot read the %s %s: %s. Correct or delete it"
+            throw unreadable("the operator cannot read the %s %s: %s. Correct this value"
                     .formatted(kind, key.name(), problem));
         }
         return object;

@@ -46,7 +46,7 @@ public final class UnreadableObjects {
 
     /** The sentence for the owner of an object with this problem. */
     public static String message(String kind, String problem) {
-        return "the operator cannot read this %s: %s. Correct or delete it".formatted(kind, problem);
+        return "the operator cannot read this %s: %s. Correct this value".formatted(kind, problem);
     }
 
     synchronized void add(String cache, Class<? extends HasMetadata> type, Received<?> object,
