@@ -10,6 +10,7 @@ import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.ProgramResult;
+import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag(Scenario.LONG)
 final class ManyTeamsScenario extends InstalledScenario {
     private static final String STAYING = "billing";
     private static final String REMOVED = "shipping";
@@ -175,7 +177,6 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(3)
-    @Tag(LONG)
     void thePluginShowsTheClusterAndWritesAReportWithoutSecrets() throws IOException {
         cluster.awaitMembers(3);
         PluginSteps plugin = new PluginSteps(terminal(), cluster);
@@ -210,7 +211,6 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(5)
-    @Tag(LONG)
     void withoutTheOperatorOnlyPodsWithTheLabelAreRefused() {
         Moment before = Moment.now();
         type("kubectl -n " + OPERATORS + " scale deployment/synod-operator --replicas=0");
@@ -227,7 +227,6 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(6)
-    @Tag(LONG)
     void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
         String leader = cluster.leader();
         Runnable killLeader = cluster.processes().killer(leader, ClusterUnderTest.SIDECAR);
@@ -288,7 +287,6 @@ final class ManyTeamsScenario extends InstalledScenario {
     /** The same happens at the end of a restore: a new cluster with a new authority adopts volumes. */
     @Test
     @Order(8)
-    @Tag(LONG)
     void runningAgentsReturnToAClusterThatIsCreatedAgainAndAllowsBothTeams() {
         List<Pod> before = workloads();
         String authority = authorityOf(STAYING);
