@@ -369,7 +369,7 @@ public final class StateMachine {
         return locks(range, _ -> true, limit);
     }
 
-    /** The same, but names that are not wanted do not count. */
+    /** The first wanted names of locks in a range. Each skipped name adds to the cost. */
     public List<String> locks(KeyRange range, Predicate<String> wanted, int limit) {
         return namesIn(locks.byName(), range, wanted, limit);
     }
@@ -445,7 +445,7 @@ public final class StateMachine {
         return firstValues(range, _ -> true, limit, valueBytesMax);
     }
 
-    /** The same, but keys that are not wanted do not count. Their number adds to the cost. */
+    /** The first values with wanted keys in a range. Each skipped key adds to the cost. */
     public List<KeyValue> firstValues(KeyRange range, Predicate<String> wanted, int limit,
             int valueBytesMax) {
         return values.first(range, wanted, limit, valueBytesMax);

@@ -25,7 +25,7 @@ final class Watch<T extends MessageLite> {
         /** The first message, and the first one after a gap. */
         T started(StateMachine state, long revision, SessionKeyFilter keyFilter);
 
-        /** The same for a watch that became due at this index of the log. */
+        /** The first message of a watch that became due at this index of the log. */
         default T due(StateMachine state, long index, long revision, SessionKeyFilter keyFilter) {
             return started(state, revision, keyFilter);
         }

@@ -300,7 +300,7 @@ final class WatchConnection extends StreamConnection {
             return;
         }
         if (items < line.items().size()) {
-            // Only within a line. Between lines, the call must see that its client is ready for a message.
+            // Waits for a turn only within a line. After one, the call must see that its client is ready.
             memory.clientIsNext(false);
             inTurn(() -> sendFrom(line, items));
             return;
