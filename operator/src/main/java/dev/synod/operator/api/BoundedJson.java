@@ -93,7 +93,7 @@ public final class BoundedJson {
         return new BoundedJson(parser, false).tree();
     }
 
-    /** The same with the managed fields, for an object that is not stored yet. */
+    /** Reads an object that is not stored yet, with its managed fields. */
     public static Tree readWhole(JsonParser parser) throws IOException {
         return new BoundedJson(parser, true).tree();
     }
@@ -146,8 +146,8 @@ public final class BoundedJson {
                 bytes = bytesBefore;
                 return leftOut(isTooLarge
                         ? "has too many values; allowed: " + FIELD_VALUES_MAX
-                        : "is beyond the " + PART_VALUES_MAX + " values that are allowed in "
-                                + path.getFirst());
+                        : "is beyond the %d values that are allowed in %s".formatted(PART_VALUES_MAX,
+                                path.getFirst()));
             }
         }
         return container;
@@ -163,7 +163,7 @@ public final class BoundedJson {
             leftOut("has a key that is too long; allowed: " + NAME_LENGTH_MAX + " characters");
             return;
         }
-        bytes += name.length();
+        bytes += (long) Character.BYTES * name.length();
         path.add(container.isObject() ? name : index);
         JsonNode value = value();
         path.removeLast();
@@ -179,7 +179,7 @@ public final class BoundedJson {
         if (token.isNumeric() && parser.getTextLength() > NUMBER_LENGTH_MAX) {
             return leftOut("has too many digits; allowed: " + NUMBER_LENGTH_MAX);
         }
-        bytes += parser.getTextLength();
+        bytes += (long) Character.BYTES * parser.getTextLength();
         return switch (token) {
             case VALUE_STRING -> NODES.textNode(parser.getText());
             case VALUE_TRUE, VALUE_FALSE -> NODES.booleanNode(parser.getBooleanValue());

@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -37,8 +38,7 @@ import java.util.stream.Collectors;
  */
 public record Selection<R extends HasMetadata>(KubernetesClient client, Class<R> type, String namespace,
         String labels, String fields) {
-    /** As much as a cache may use, which is enough for 300 usual pods with the default memory. */
-    private static final long ITEMS_BYTES_MAX = Runtime.getRuntime().maxMemory() / 10;
+    private static final long OTHER_BYTES_MAX = 256 << 10;
     private static final int PAGE = 500;
 
     /** The objects in a namespace that have these labels. */
@@ -49,44 +49,50 @@ public record Selection<R extends HasMetadata>(KubernetesClient client, Class<R>
     }
 
     /**
-     * All objects, for a decision that must not miss one.
+     * Returns all objects, for a decision that must not miss one.
      *
-     * @throws KubernetesClientException also if one of them cannot be read, or if they are too large together
+     * @throws KubernetesClientException also if one cannot be read, or if they exceed the {@link ListBudget}
      */
     public List<R> items() {
         return items(_ -> true);
     }
 
-    /** The same for the objects with a needed name. Others are skipped if they are unreadable or too many. */
+    /**
+     * Returns the objects with a needed name, and as many other readable ones as fit into 256 KiB.
+     *
+     * @throws KubernetesClientException also if a needed one cannot be read, or exceeds the budget
+     */
     public List<R> items(Predicate<String> isNeeded) {
-        return items(isNeeded, ITEMS_BYTES_MAX);
+        List<R> items = new ArrayList<>();
+        AtomicLong otherBytes = new AtomicLong();
+        receive(item -> {
+            if (isNeeded.test(item.key().name())) {
+                items.add(item.require());
+                if (!ListBudget.take(item.bytes())) {
+                    throw Received.unreadable("""
+                            the operator has no memory for the %s: use fewer or smaller ones in this \
+                            namespace, or raise resources.limits.memory in its chart""".formatted(this));
+                }
+            } else if (item.object() != null && otherBytes.get() + item.bytes() <= OTHER_BYTES_MAX) {
+                otherBytes.addAndGet(item.bytes());
+                items.add(item.object());
+            }
+        });
+        return items;
     }
 
-    List<R> items(Predicate<String> isNeeded, long bytesMax) {
-        List<R> items = new ArrayList<>();
-        AtomicLong bytes = new AtomicLong();
-        AtomicLong otherBytes = new AtomicLong();
+    /** Passes each readable object to the action, and keeps none. */
+    public void forEach(Consumer<R> action) {
+        receive(item -> Optional.ofNullable(item.object()).ifPresent(action));
+    }
+
+    private void receive(Consumer<Received<R>> each) {
         try {
-            list(item -> {
-                if (!isNeeded.test(item.key().name())) {
-                    if (item.object() != null && otherBytes.addAndGet(item.bytes()) <= bytesMax / 10) {
-                        items.add(item.object());
-                    }
-                    return;
-                }
-                items.add(item.require());
-                if (bytes.addAndGet(item.bytes()) > bytesMax) {
-                    throw Received.unreadable("""
-                            the operator cannot read the %s, because they need more than %d KiB: delete \
-                            those that Synod has not created, or raise resources.limits.memory in its chart"""
-                            .formatted(this, bytesMax >> 10));
-                }
-            });
+            list(each);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new KubernetesClientException("the list of " + this + " was interrupted", e);
         }
-        return items;
     }
 
     /**

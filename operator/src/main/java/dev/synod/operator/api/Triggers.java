@@ -6,8 +6,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reports the objects that change, and keeps nothing of them. It only names unreadable objects, and misses
- * changes while it has no watch, so its user must also check regularly.
+ * Reports the objects that change, and keeps nothing of them. An unreadable object is logged and counted,
+ * but not passed to the listener. Changes are missed while there is no watch, so its user must also check
+ * regularly.
  */
 public final class Triggers<R extends HasMetadata> implements AutoCloseable {
     private final List<Follower<R>> followers;

@@ -91,7 +91,7 @@ final class ApiReader {
         return labelled(Pod.class, Labels.CLUSTER, names).items(names::isPod);
     }
 
-    /** The same for claims. */
+    /** The claims of the members, and others with the cluster's label that can be read. */
     List<PersistentVolumeClaim> claims(Names names) {
         return labelled(PersistentVolumeClaim.class, Labels.CLUSTER, names)
                 .items(it -> names.slotOfClaim(it) != null);

@@ -14,6 +14,7 @@ import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.act.Steps;
 import dev.synod.operator.api.ApiClients;
 import dev.synod.operator.api.ApiFailures;
+import dev.synod.operator.api.ListBudget;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.AgentNamespace;
@@ -110,6 +111,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
     private final Successors successors;
     private final OwnedChanges owned;
     private final Pace pace;
+    /** With the default memory, this is enough for 500 usual pods. */
+    private final ListBudget lists = new ListBudget(Runtime.getRuntime().maxMemory() / 5);
     /** The number of running passes, for each namespace that has one. */
     private final Map<String, Integer> underWay = new ConcurrentHashMap<>();
     private final NodeReader nodes;
@@ -168,7 +171,9 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 successors.lookFor(names);
                 return UpdateControl.noUpdate();
             }
-            return passes > PASSES_IN_A_NAMESPACE_MAX ? later(Pace.CROWDED) : pass(names);
+            return passes > PASSES_IN_A_NAMESPACE_MAX
+                    ? later(Pace.CROWDED)
+                    : lists.during(names.namespace(), () -> pass(names));
         } catch (StackOverflowError e) { // an error would end the process for all teams
             throw new IllegalStateException("a value of the cluster is too complex", e);
         } finally {

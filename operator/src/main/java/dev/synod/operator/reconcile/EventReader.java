@@ -60,7 +60,8 @@ final class EventReader {
 
     private List<Event> read(String namespace, String uid) {
         try {
-            return new Selection<>(client, Event.class, namespace, "", "regarding.uid=" + uid).items();
+            return new Selection<>(client, Event.class, namespace, "", "regarding.uid=" + uid)
+                    .items(_ -> false);
         } catch (KubernetesClientException e) {
             LOG.debug("{}: the operator cannot read events: {}", namespace, e.getMessage());
             return List.of();

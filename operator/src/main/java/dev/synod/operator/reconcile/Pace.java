@@ -38,13 +38,13 @@ final class Pace {
     private static final Duration AT_ONCE = Duration.ofMillis(200);
     private static final Duration BEGINNING = Duration.ofSeconds(1);
     private static final Duration MOVING = Duration.ofSeconds(2);
-    /** So the end of a problem that triggers no pass is noticed at most a quarter later. */
+    /** The pause is a quarter of the time without a change. */
     private static final int STUCK_PER_PAUSE = 4;
 
     private final InstantSource clock;
     private final Map<Names, Unchanged> unstarted = new ConcurrentHashMap<>();
 
-    /** @param versions a hash of those of the spec and of the pods */
+    /** @param versions a hash of the cluster's generation and the resource versions of its pods */
     private record Unchanged(int versions, Instant since) {}
 
     Pace(InstantSource clock) {

@@ -39,17 +39,15 @@ public record AgentImage(String image, Map<String, Set<String>> versions) {
             return new AgentImage(desired, Map.of(desired, reported));
         }
         Map<String, Set<String>> versions = new HashMap<>();
-        List<Pod> pods = Selection
-                .labelled(client, Pod.class, names.namespace(), Map.of(Labels.CLUSTER, names.cluster()))
-                .items(names::isPod);
-        for (Pod pod : pods) {
+        Map<String, String> labels = Map.of(Labels.CLUSTER, names.cluster());
+        Selection.labelled(client, Pod.class, names.namespace(), labels).forEach(pod -> {
             String known = cluster.versions().get(pod.getMetadata().getName());
             List<String> version = known == null ? List.of() : List.of(known);
             Stream.concat(pod.getSpec().getInitContainers().stream(), pod.getSpec().getContainers().stream())
                     .filter(container -> container.getName().equals(SidecarContainer.NAME))
                     .forEach(it -> versions.computeIfAbsent(it.getImage(), _ -> new HashSet<>())
                             .addAll(version));
-        }
+        });
         // The record of a new cluster has the default image, even if its members never ran that one.
         boolean hasRun = versions.containsKey(recorded)
                 || (record != null && record.levels().byImage().containsKey(recorded));

@@ -135,22 +135,29 @@ final class FollowerTest {
         assertThat(objects).isEqualTo(Map.of(key("a"), "3"));
     }
 
+    private int readLarge() {
+        lists(1, object("a", 1, "{\"text\": \"" + "x".repeat(3_000) + "\"}"));
+        return selection.items().size();
+    }
+
     @Test
-    void aListForADecisionFailsIfItsObjectsAreTooLargeTogether() {
-        String large = object("a", 1, "{\"text\": \"" + "x".repeat(6_000) + "\"}");
-        lists(1, large);
-        assertThat(selection.items(_ -> true, 10_000)).hasSize(1);
-        lists(1, large, large);
-        assertThatExceptionOfType(KubernetesClientException.class)
-                .isThrownBy(() -> selection.items(_ -> true, 10_000))
-                .matches(ApiFailures::isUnreadable).withMessageContaining("configmaps in shop");
+    void theRunningPassesOfOneNamespaceShareTheMemoryForLists() {
+        ListBudget budget = new ListBudget(10_000);
+        var _ = budget.during("shop", () -> {
+            assertThat(readLarge()).isOne();
+            assertThatExceptionOfType(KubernetesClientException.class)
+                    .isThrownBy(() -> budget.during("shop", this::readLarge))
+                    .matches(ApiFailures::isUnreadable).withMessageContaining("configmaps in shop");
+            return assertThat(budget.during("other", this::readLarge)).isOne();
+        });
+        assertThat(budget.during("shop", this::readLarge)).isOne();
     }
 
     @Test
     void objectsThatADecisionDoesNotNeedCannotFailItsList() {
-        String large = object("large", 1, "{\"text\": \"" + "x".repeat(6_000) + "\"}");
-        lists(1, object("small", 1, "{}"), object("deep", 1, DEEP), large, large, object("needed", 1, "{}"));
-        assertThat(selection.items("needed"::equals, 10_000)).extracting(it -> it.getMetadata().getName())
+        String large = object("large", 1, "{\"text\": \"" + "x".repeat(200_000) + "\"}");
+        lists(1, large, object("small", 1, "{}"), object("deep", 1, DEEP), object("needed", 1, "{}"));
+        assertThat(selection.items("needed"::equals)).extracting(it -> it.getMetadata().getName())
                 .containsExactly("small", "needed");
     }
 }
