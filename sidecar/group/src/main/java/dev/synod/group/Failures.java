@@ -127,6 +127,8 @@ final class Failures {
             // Otherwise work that waits for a timeout would look successful in each attempt.
             proofNanos = Timing.PROOF_NANOS + Math.min(ranNanos, HEALTHY_NANOS);
         }
+        // The earlier ends may have been returns without an error.
+        boolean isFirstFailure = !failed.get(shard) && !failing.get(shard);
         failed.set(shard);
         failing.set(shard);
         working.clear(shard);
@@ -134,7 +136,7 @@ final class Failures {
         error = "shard " + shard + ": " + why;
         lent.clear(shard);
         long pauseNanos = pauseAfterEnd(shard, now);
-        if (ends[shard] < ENDS_TO_LEND || now.borrowed.get(shard)
+        if (isFirstFailure || ends[shard] < ENDS_TO_LEND || now.borrowed.get(shard)
                 || lent.cardinality() >= Math.min(loansMax, loansMax(now))) {
             return pauseNanos;
         }

@@ -37,6 +37,20 @@ final class FailuresTest {
     }
 
     @Test
+    void aFirstErrorAfterSeveralReturnsAlsoMovesNothing() {
+        Pod pod = fleet.settled(3, 9).getFirst();
+        for (int i = 0; i < 3; i++) {
+            pod.end(0, new BlockEnd.Returned());
+            fleet.pass(10);
+        }
+
+        pod.end(0, new BlockEnd.Failed("no connection"));
+        fleet.pass(600);
+
+        assertThat(fleet.starts).hasSize(4).allMatch(start -> start.pod().equals("old-0"));
+    }
+
+    @Test
     void anOutageThatAllShareMovesNothing() {
         List<Pod> pods = fleet.settled(3, 16);
         List<List<Integer>> had = pods.stream().map(pod -> List.copyOf(pod.blocks.keySet())).toList();
