@@ -48,6 +48,8 @@ final class PinnedSeedsTest {
                     segmentBytes=1048576 snapshotEvery=100 historyRevisions=50 oldStarts=0 levelAfter=2s, \
                     coordination, the reference set the clock of the tree with a refused command
                     0x4c4c7c, members=5, slowness, voters with waiting promises missed the last decision
+                    0x6a8a64b941, offered=81 levelAfter=2s, coordination, \
+                    an application relied on a session that it had asked to close
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -27,7 +27,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,6 +85,8 @@ final class GuaranteeOracle implements Oracle {
     private final Map<Long, Long> generations = new HashMap<>();
     /** The grants by the name of the lock or election, and by token. */
     private final Map<String, Map<Long, Grant>> grants = new TreeMap<>();
+    /** Their applications have asked to close them. That may take effect after a later attachment. */
+    private final Set<Long> closing = new TreeSet<>();
     private long chosenSeen;
     private @Nullable StateMachine state;
     private final Beliefs beliefs = new Beliefs(machine -> facts().localNanos(machine), this::overlap);
@@ -304,6 +308,9 @@ final class GuaranteeOracle implements Oracle {
 
     /** A grant may be released through another member than the one that reported it. */
     private void give(Applications.Given given) {
+        if (given.claim().isEmpty()) {
+            closing.add(given.session());
+        }
         List<String> claimants = given.claim().isEmpty()
                 ? claimants(given.session())
                 : List.of(claimant(given.session(), Ask.ownerOf(given.claim())));
@@ -335,7 +342,7 @@ final class GuaranteeOracle implements Oracle {
         for (int i = 0; i < held.size(); i++) {
             Held one = held.get(i);
             one.grant.claimant = one.holder.claimant();
-            if (!one.grant.taken) {
+            if (!one.grant.taken && !closing.contains(one.session.id)) {
                 beliefs.believe(one.holder, sharing(one.holding.permits()), one.holding.token(),
                         local + member.guaranteedForNanos(one.session.id, local));
             }
