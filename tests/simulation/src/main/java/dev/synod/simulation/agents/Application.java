@@ -116,6 +116,11 @@ final class Application implements ClaimSession {
         return socket != null && socket.peer().host() == sidecar;
     }
 
+    /** Whether it is connected to a member without an agent. */
+    boolean isAtMember() {
+        return socket != null && socket.peer().host() instanceof MemberFrontend;
+    }
+
     /** Completes its stream before it ends. */
     void sayGoodbye() {
         send(new Frame.Goodbye(stream));

@@ -198,6 +198,10 @@ final class GroupClient implements GroupOwner {
         cancel[0] = session.call(new Frame.WatchGroup(0, GROUP), frame -> {
             if (frame instanceof Frame.End end) {
                 failed.accept(end.error());
+                // A member outside the core may never serve a watch again. Only an agent leaves it by itself.
+                if (pods.outside().isHealed() && session.isAtMember()) {
+                    after(0, session::move);
+                }
             } else if (pod.isBlind) {
                 cancel[0].run();
                 cancel[0] =

@@ -260,7 +260,8 @@ final class GroupEpisodes {
                     "only these run: " + group.blocks());
             blind.isBlind = false;
             blind.silentMillis = 0;
-            finish(() -> {});
+            // Its last watch may still be silent. Then it takes the pod that left for dead, for 30 s.
+            after(50_000, () -> finish(() -> {}));
         });
     }
 

@@ -146,7 +146,10 @@ final class MoveOracle {
         if (queue.isEmpty()) {
             signalledWithoutSuccessor.add(block);
         }
-        if (signal == Signal.BALANCE && queue.isEmpty()) {
+        // A waiter can leave just after the holder has seen it: if it hangs, or a failure changes the plan.
+        boolean mayHaveLeft =
+                staying.stream().anyMatch(pod -> pod.hangs) || ends.stream().anyMatch(End::hasFailed);
+        if (signal == Signal.BALANCE && queue.isEmpty() && !mayHaveLeft) {
             throw new Violation("group-gap", block + " is signalled for the balance, but nobody waits");
         }
         boolean isAnyOnTrial =
