@@ -53,6 +53,8 @@ final class HttpFaults {
     private final StateFiller filler;
     private boolean isCalm = true;
     private boolean isFilling;
+    /** A pod that has just become ready may still wait for others to take a run. */
+    private long yieldingUntilMillis;
     private long prunesFromNanos;
 
     HttpFaults(Pods pods, PromiseOracle promises) {
@@ -194,7 +196,8 @@ final class HttpFaults {
         int[] trials = {1};
         added.beforeRun = () -> {
             boolean isTrial = pods.nowMillis() >= trialMillis && trials[0]-- > 0;
-            boolean overtakes = !isTrial && !pods.outside().isHealed() && agents.stream()
+            boolean isChecked = !pods.outside().isHealed() && pods.nowMillis() >= yieldingUntilMillis;
+            boolean overtakes = !isTrial && isChecked && agents.stream()
                     .anyMatch(agent -> agent.standing.current() == Standing.READY
                             && agent.stream().isWaiting());
             if (isCopy || overtakes) {
@@ -211,7 +214,10 @@ final class HttpFaults {
     /** Runs continue. The pods stay unready for a while, so that the next faults meet them like that. */
     private void makeAllUnready() {
         agents.forEach(agent -> agent.standing.observe(false, false));
-        pods.after(100_000, () -> agents.forEach(agent -> agent.standing.observe(false, true)));
+        pods.after(100_000, () -> {
+            agents.forEach(agent -> agent.standing.observe(false, true));
+            yieldingUntilMillis = pods.nowMillis() + 4_000;
+        });
         long mark = oracle.record().mark();
         boolean wereIdle = agents.stream().noneMatch(HttpAgent::hasRequest);
         int warnings = warnings();
