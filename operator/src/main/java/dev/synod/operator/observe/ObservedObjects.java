@@ -114,8 +114,7 @@ public record ObservedObjects(
     /** The pods of the members, and the templates from which Kubernetes may create more at any time. */
     public Stream<PodSpec> memberPods(Names names) {
         return Stream.concat(
-                pods.stream().filter(pod -> names.slotOfPod(pod.getMetadata().getName()) != null)
-                        .map(Pod::getSpec),
+                pods.stream().filter(pod -> names.isPod(pod.getMetadata().getName())).map(Pod::getSpec),
                 Stream.of(voters, observers).filter(Objects::nonNull)
                         .map(set -> set.getSpec().getTemplate().getSpec()));
     }
