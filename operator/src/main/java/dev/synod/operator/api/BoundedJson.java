@@ -118,7 +118,8 @@ public final class BoundedJson {
             parser.skipChildren();
             return leftOut("is nested too deeply; allowed: " + DEPTH_MAX + " levels");
         }
-        if (partValues > 2 * PART_VALUES_MAX) { // only a forged review has so many fields that must stay
+        // Direct fields of metadata, spec and status are never left out. Only a forged review has this many.
+        if (partValues > 2 * PART_VALUES_MAX) {
             throw new JsonParseException(parser, "the object has more fields than any schema");
         }
         partValues++;

@@ -141,7 +141,7 @@ public final class TolerantReading {
                 return types.convertValue(object, type);
             } catch (IllegalArgumentException e) {
                 List<Object> path = note(object, e, problems);
-                // Each attempt reads the whole object again, so many problems remove whole fields.
+                // Each attempt reads the object again. After many attempts, it removes whole fields instead.
                 int steps = attempt < BoundedJson.PROBLEMS_MAX ? path.size() : Math.min(path.size(), 2);
                 while (steps > 0 && path.get(steps - 1) instanceof Integer) {
                     steps--;
