@@ -72,8 +72,8 @@ jobs:
         run: |
           mkdir -p ~/caches/{maven,programs}
           sudo chown -R root: ~/caches
-          sudo mount --mkdir --bind ~/caches/maven /root/.m2/repository
-          sudo mount --mkdir --bind ~/caches/programs /root/.cache/synod-e2e
+          sudo mount --mkdir --bind ~/caches/maven ~root/.m2/repository
+          sudo mount --mkdir --bind ~/caches/programs ~root/.cache/synod-e2e
 
       - name: Run the tier as root
         env:
