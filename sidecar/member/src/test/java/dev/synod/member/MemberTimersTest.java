@@ -120,6 +120,26 @@ final class MemberTimersTest {
         return behind.member.lags();
     }
 
+    @Test
+    void aMemberThatHardlyRunsForgetsASilentLeaderAfterFiveElectionTimeouts() {
+        Cluster.Node starved = cluster.follower();
+        cluster.cut(starved);
+        for (int pauses = 1; pauses <= 6; pauses++) {
+            pause(cluster, starved, 900);
+            cluster.pass(1);
+            assertThat(starved.member.ready()).as("after %d pauses", pauses).isEqualTo(pauses < 6);
+        }
+    }
+
+    @Test
+    void aMemberKeepsItsLeaderThroughOneLongPause() {
+        Cluster.Node paused = cluster.follower();
+        cluster.cut(paused); // so that it runs before it reads the next heartbeat
+        pause(cluster, paused, 60_000);
+        cluster.pass(10);
+        assertThat(paused.member.ready()).isTrue();
+    }
+
     private static void pause(Cluster cluster, Cluster.Node node, long millis) {
         node.step();
         node.paused = true;

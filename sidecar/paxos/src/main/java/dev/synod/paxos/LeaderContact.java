@@ -11,6 +11,7 @@ final class LeaderContact {
     private final AdaptiveTimeout leaderTimeout;
     private boolean heard;
     private long heardNanos;
+    private long heardMonotonicNanos;
     private long lookNanos;
     /** The decided index in the last heartbeat. */
     private long leaderDecided;
@@ -35,6 +36,7 @@ final class LeaderContact {
         LeaderContact copy = new LeaderContact(copied, leaderTimeout.copy());
         copy.heard = heard;
         copy.heardNanos = heardNanos;
+        copy.heardMonotonicNanos = heardMonotonicNanos;
         copy.lookNanos = lookNanos;
         copy.leaderDecided = leaderDecided;
         copy.leaderLast = leaderLast;
@@ -57,6 +59,7 @@ final class LeaderContact {
         leaderTimeout.heard(leader, core.nowNanos);
         heard = true;
         heardNanos = core.nowNanos;
+        heardMonotonicNanos = core.time.monotonic(core.nowNanos);
         lookLater();
     }
 
@@ -71,7 +74,17 @@ final class LeaderContact {
 
     /** Whether the leader was heard so recently that it probably runs. */
     boolean isHeard() {
-        return heard && core.nowNanos - heardNanos < silenceNanos();
+        return heard && core.nowNanos - heardNanos < silenceNanos() && !isSilentInRealTime();
+    }
+
+    /**
+     * The clock of a starved member hardly moves. If it can only send, it would renew its sessions for
+     * minutes after their guarantees have ended, and nobody could use their locks. The shortest silence on
+     * the running clock excludes a single pause, after which the heartbeats still wait to be read.
+     */
+    private boolean isSilentInRealTime() {
+        return heard && core.nowNanos - heardNanos >= core.timers.silenceNanosMin()
+                && core.time.monotonic(core.nowNanos) - heardMonotonicNanos >= core.timers.lagNanosMax();
     }
 
     /** The silence after which a leader no longer counts as running. */
@@ -91,8 +104,8 @@ final class LeaderContact {
     }
 
     void tick() {
-        if (core.promising()) {
-            core.forgetLeaderIfSilent(); // the timer of the election, which does so otherwise, stands still
+        if (core.promising() || isSilentInRealTime()) {
+            core.forgetLeaderIfSilent(); // the timer of the election, which does so otherwise, hardly moves
         }
         if (core.nowNanos >= lookNanos) {
             lookLater();

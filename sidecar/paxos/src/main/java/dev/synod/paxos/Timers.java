@@ -100,7 +100,7 @@ record Timers(long heartbeatNanos, long electionTimeoutNanos) {
         return 10 * electionTimeoutNanos;
     }
 
-    /** A member that is this far behind in real time lags, even if its clock has hardly moved. */
+    /** After this much real time, a member lags or forgets a silent leader, however little it has run. */
     long lagNanosMax() {
         return 5 * electionTimeoutNanos;
     }

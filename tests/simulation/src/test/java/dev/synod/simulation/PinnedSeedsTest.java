@@ -50,6 +50,13 @@ final class PinnedSeedsTest {
                     0x4c4c7c, members=5, slowness, voters with waiting promises missed the last decision
                     0x6a8a64b941, offered=81 levelAfter=2s, coordination, \
                     an application relied on a session that it had asked to close
+                    0x3ee0ebc5c4, clients=1 safety=70s offered=2 electionTimeout=1s heartbeat=100ms \
+                    clientTimeout=5s windowEntries=32 windowBytes=4194304 reads=4096 delayTail=0 loss=0 \
+                    corruption=0 diskTail=0 clockDrift=0 crashes=0 pauses=0 partitions=0 clogs=0 closes=0 \
+                    clocks=0 slowDisks=0 fullDisks=0 diskErrors=0 rots=0 volumes=0 identities=0 operators=0 \
+                    memberships=0 transfers=0 overloads=0 lastingFaults=1 rho=10 margin=20ms sessionTtl=10s \
+                    renewal=1s appSilence=20s waiting=4096 oldStarts=0 podFaults=0 failpoints=0, minority, \
+                    a starved member that could only send renewed sessions without a guarantee
                     """)
     void passes(String seed, String knobs, String subject, String fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
