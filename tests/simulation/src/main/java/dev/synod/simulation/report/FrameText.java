@@ -1,5 +1,6 @@
 package dev.synod.simulation.report;
 
+import dev.synod.member.FrameTypes;
 import dev.synod.paxos.Codec;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Envelope;
@@ -15,6 +16,10 @@ public final class FrameText {
 
     /** The text for {@code frame}. */
     public static String of(byte[] frame) {
+        String ofMember = FrameTypes.nameOf(frame);
+        if (ofMember != null) {
+            return ofMember;
+        }
         Envelope envelope = Codec.decode(frame);
         return envelope == null ? "damaged frame of " + frame.length + " bytes" : of(envelope.message());
     }
