@@ -67,12 +67,12 @@ final class Batch {
             outputs.failure(failure);
         }
         for (SubjectKind kind : setup.kinds()) {
-            demands += checkDemands(kind, batch.figures(kind), isJudged(batch.figures(kind), figures));
+            demands += checkDemands(kind, batch.figures(kind), isJudged(batch.figures(kind)));
         }
         text.println("by subject, without the time for compiling and for collecting garbage");
         text.println(Figures.heading());
         for (SubjectKind kind : setup.kinds()) {
-            text.println(batch.figures(kind).row(kind.text(), isJudged(batch.figures(kind), figures)));
+            text.println(batch.figures(kind).row(kind.text(), isJudged(batch.figures(kind))));
         }
         text.println("figures");
         text.print(figures.text());
@@ -110,9 +110,9 @@ final class Batch {
         };
     }
 
-    /** The coverage of a subject is not checked with few seeds, with changed knobs, or after a failure. */
-    private boolean isJudged(Figures ofSubject, Figures all) {
-        return ofSubject.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && all.failed() == 0;
+    /** The coverage of a subject is not checked with few seeds, changed knobs or a failed seed. */
+    private boolean isJudged(Figures ofSubject) {
+        return ofSubject.seeds() >= HitTable.GATE_SEEDS && line.knobs().isEmpty() && ofSubject.failed() == 0;
     }
 
     /** If a batch tested nothing, or if most runs were unrecoverable, the simulator has a bug. */
