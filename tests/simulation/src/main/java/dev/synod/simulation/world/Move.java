@@ -30,7 +30,7 @@ enum Move {
 
     /** Those that happen only in one of hundreds of runs. */
     private static final EnumSet<Move> RARE =
-            EnumSet.of(GIVES_A_NEWCOMER_UP, REMOVES_A_BROKEN_OBSERVER);
+            EnumSet.of(CHANGE_PUT_OFF_FOR_THE_ATLAS, GIVES_A_NEWCOMER_UP, REMOVES_A_BROKEN_OBSERVER);
 
     private final String text = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 
