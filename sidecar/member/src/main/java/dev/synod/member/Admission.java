@@ -189,11 +189,21 @@ final class Admission {
         }
         // The memory that the state will take when it reaches the nearer of its two limits.
         double used = Math.max((double) bytes / bytesMax, (double) memory / memoryMax);
-        boolean nearlyFull = used >= 1 - 1.0 / SHARED_PART;
+        boolean nearlyFull = isNearlyFull(bytes, state.historyBytes(), bytesMax)
+                || isNearlyFull(memory, state.historyMemoryBytes(), memoryMax);
         int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
         return nearlyFull && !growth.namespace().isEmpty()
                 ? reasonAgainstNamespace(growth, (long) (memory / used), sharesMax)
                 : null;
+    }
+
+    /**
+     * The history that a nearly full state may keep does not count, because no compaction would end the
+     * refusals. More history counts, so that a burst of writes leaves space for other namespaces.
+     */
+    private static boolean isNearlyFull(long all, long history, long max) {
+        long shared = max / SHARED_PART;
+        return all - Math.min(history, shared / HistoryKeeper.SPACE_PART) >= max - shared;
     }
 
     /** The store checks the bytes of the state, but values may have used up the memory. */

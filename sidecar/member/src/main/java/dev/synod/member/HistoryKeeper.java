@@ -21,7 +21,7 @@ final class HistoryKeeper implements Part {
      * History may take one part of this many of the free space. The rest is for writes that arrive before a
      * compaction is decided.
      */
-    private static final int SPACE_PART = 3;
+    static final int SPACE_PART = 3;
 
     /** Samples of the revision within the time that history is kept. */
     private static final int SAMPLES = 32;

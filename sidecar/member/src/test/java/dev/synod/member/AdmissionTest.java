@@ -141,6 +141,17 @@ final class AdmissionTest {
                 .isInstanceOf(Reply.Committed.class);
     }
 
+    @Test
+    void historyDoesNotKeepANamespaceOutAfterItHasDeletedValues() {
+        write("modest/a", SMALL);
+        fill("greedy", 1, 100_000);
+        node.reply(Command.Commit.of(Request.NONE, new Operation.Delete(KeyRange.prefix("greedy/2"))));
+
+        for (int i = 0; i < 500; i++) {
+            assertThat(write("greedy/busy", 16_000)).as("write %d", i).isInstanceOf(Reply.Committed.class);
+        }
+    }
+
     private Reply write(String key, int bytes) {
         return node.reply(Command.Commit.of(Request.NONE, new Operation.Put(key, Bytes.of(new byte[bytes]))));
     }
