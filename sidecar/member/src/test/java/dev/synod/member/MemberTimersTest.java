@@ -136,7 +136,7 @@ final class MemberTimersTest {
         Cluster.Node paused = cluster.follower();
         cluster.cut(paused); // so that it runs before it reads the next heartbeat
         pause(cluster, paused, 60_000);
-        cluster.pass(10);
+        cluster.pass(600);
         assertThat(paused.member.ready()).isTrue();
     }
 

@@ -7,11 +7,15 @@ import java.util.UUID;
  * still gets entries decided, and whether this member keeps up with it.
  */
 final class LeaderContact {
+    /** After one or two own pauses, the heartbeats of a working leader may still wait to be read. */
+    private static final int SILENT_DELAYS = 3;
+
     private final Core core;
     private final AdaptiveTimeout leaderTimeout;
     private boolean heard;
     private long heardNanos;
     private long heardMonotonicNanos;
+    private int delaysSinceHeard;
     private long lookNanos;
     /** The decided index in the last heartbeat. */
     private long leaderDecided;
@@ -37,6 +41,7 @@ final class LeaderContact {
         copy.heard = heard;
         copy.heardNanos = heardNanos;
         copy.heardMonotonicNanos = heardMonotonicNanos;
+        copy.delaysSinceHeard = delaysSinceHeard;
         copy.lookNanos = lookNanos;
         copy.leaderDecided = leaderDecided;
         copy.leaderLast = leaderLast;
@@ -60,6 +65,7 @@ final class LeaderContact {
         heard = true;
         heardNanos = core.nowNanos;
         heardMonotonicNanos = core.time.monotonic(core.nowNanos);
+        delaysSinceHeard = 0;
         lookLater();
     }
 
@@ -79,11 +85,10 @@ final class LeaderContact {
 
     /**
      * The clock of a starved member hardly moves. If it can only send, it would renew its sessions for
-     * minutes after their guarantees have ended, and nobody could use their locks. The shortest silence on
-     * the running clock excludes a single pause, after which the heartbeats still wait to be read.
+     * minutes after their guarantees have ended, and nobody could use their locks.
      */
     private boolean isSilentInRealTime() {
-        return heard && core.nowNanos - heardNanos >= core.timers.silenceNanosMin()
+        return heard && delaysSinceHeard >= SILENT_DELAYS && !core.options.timersOff()
                 && core.time.monotonic(core.nowNanos) - heardMonotonicNanos >= core.timers.lagNanosMax();
     }
 
@@ -95,6 +100,7 @@ final class LeaderContact {
     /** This process ran late. Its clock hides that, but on a busy machine the leader may be late too. */
     void ranLate(long nanos) {
         if (heard) {
+            delaysSinceHeard++;
             leaderTimeout.heard(core.nowNanos, core.nowNanos - heardNanos + nanos);
         }
     }
