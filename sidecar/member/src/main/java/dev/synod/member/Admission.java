@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   when values have filled the rest.
  *   <li>Once three quarters of a limit are used, a namespace that already has an equal share or more cannot
  *   grow. A single namespace may use all the space. For values, that begins at 66 % of the state, so the
- *   alert {@code SynodStateNearlyFull} must fire below that.
+ *   alert {@code SynodStateNearlyFull} must fire below that. Some history does not count.
  *   <li>A job that exists may use half of the reserve, because a run needs hardly any lasting space. A run
  *   starts, and a queue grows, only while its namespace is within the share for locks.
  *   <li>The end of a run needs no share, and may use the whole reserve. If it had the same limits as the
@@ -198,8 +198,8 @@ final class Admission {
     }
 
     /**
-     * The history that a nearly full state may keep does not count, because no compaction would end the
-     * refusals. More history counts, so that a burst of writes leaves space for other namespaces.
+     * {@link HistoryKeeper} keeps some history for minutes, so that much must not cause refusals. More
+     * history counts, so that a burst of writes leaves space for other namespaces.
      */
     private static boolean isNearlyFull(long all, long history, long max) {
         long shared = max / SHARED_PART;
