@@ -126,7 +126,7 @@ final class GuardedChildTest {
     /** Repeated, because without the protection the signal hits such a process often, but not always. */
     @RepeatedTest(3)
     void processesThatAChildStartsToCleanUpAreNotAskedToEnd() throws Exception {
-        run("trap 'sleep 0.1 && touch cleaned; exit' TERM; touch up; sleep 600 & wait",
+        run("trap 'sleep 0.1 && touch cleaned; exit' TERM; sh -c 'touch up; exec sleep 600' & wait",
                 runningOut(there("up")));
         assertThat(folder.resolve("cleaned")).exists();
     }
