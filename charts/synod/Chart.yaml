@@ -3,8 +3,8 @@ name: synod
 description: "The operator of Synod: locks, leader election and small shared state as a sidecar on localhost."
 type: application
 # Both are the version of the tree; a test holds them equal to pom.xml.
-version: 0.9.0-SNAPSHOT
-appVersion: 0.9.0-SNAPSHOT
+version: 0.10.0-SNAPSHOT
+appVersion: 0.10.0-SNAPSHOT
 kubeVersion: ">=1.29.0-0"
 keywords:
   - coordination
