@@ -1233,7 +1233,10 @@ func (*WatchValuesResponse_Bookmark_) isWatchValuesResponse_Message() {}
 
 // The watch has started. This is the first message, and is sent only once.
 type WatchValuesResponse_Created struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the cluster; empty before release 0.10.0. If a resumed watch gets another id, the cluster was created
+	// again, and the revisions that the client knows belong to the previous one: list the values again.
+	ClusterId     string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1266,6 +1269,13 @@ func (x *WatchValuesResponse_Created) ProtoReflect() protoreflect.Message {
 // Deprecated: Use WatchValuesResponse_Created.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse_Created) Descriptor() ([]byte, []int) {
 	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15, 0}
+}
+
+func (x *WatchValuesResponse_Created) GetClusterId() string {
+	if x != nil {
+		return x.ClusterId
+	}
+	return ""
 }
 
 // Changes of one or more complete revisions.
@@ -1438,13 +1448,15 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x125\n" +
 	"\x05range\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyRangeR\x05range\x12%\n" +
 	"\x0estart_revision\x18\x03 \x01(\x03R\rstartRevision\x12F\n" +
-	"\x11bookmark_interval\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x10bookmarkInterval\"\x8c\x03\n" +
+	"\x11bookmark_interval\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x10bookmarkInterval\"\xab\x03\n" +
 	"\x13WatchValuesResponse\x12N\n" +
 	"\acreated\x18\x01 \x01(\v22.synod.coordination.v1.WatchValuesResponse.CreatedH\x00R\acreated\x12N\n" +
 	"\achanges\x18\x02 \x01(\v22.synod.coordination.v1.WatchValuesResponse.ChangesH\x00R\achanges\x12Q\n" +
 	"\bbookmark\x18\x03 \x01(\v23.synod.coordination.v1.WatchValuesResponse.BookmarkH\x00R\bbookmark\x12\x1a\n" +
-	"\brevision\x18\x04 \x01(\x03R\brevision\x1a\t\n" +
-	"\aCreated\x1aD\n" +
+	"\brevision\x18\x04 \x01(\x03R\brevision\x1a(\n" +
+	"\aCreated\x12\x1d\n" +
+	"\n" +
+	"cluster_id\x18\x01 \x01(\tR\tclusterId\x1aD\n" +
 	"\aChanges\x129\n" +
 	"\x06events\x18\x01 \x03(\v2!.synod.coordination.v1.ValueEventR\x06events\x1a\n" +
 	"\n" +

@@ -260,10 +260,8 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     private record ValueWords(Namespace namespace) implements Watch.Words<WatchValuesResponse> {
         @Override
         public WatchValuesResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
-            return WatchValuesResponse.newBuilder()
-                    .setCreated(WatchValuesResponse.Created.getDefaultInstance())
-                    .setRevision(revision)
-                    .build();
+            var created = WatchValuesResponse.Created.newBuilder().setClusterId(state.clusterId().toString());
+            return WatchValuesResponse.newBuilder().setCreated(created).setRevision(revision).build();
         }
 
         @Override
