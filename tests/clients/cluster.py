@@ -146,7 +146,8 @@ class Cluster:
 
     def resume(self):
         while self._stopped:
-            os.kill(self._stopped.pop(), signal.SIGCONT)
+            with suppress(ProcessLookupError):  # it was killed during its pause
+                os.kill(self._stopped.pop(), signal.SIGCONT)
 
     async def replace_token(self):
         """Returns when no sidecar accepts the previous token."""
@@ -231,6 +232,7 @@ class Proxy:
         self.requests, self.answers = asyncio.Event(), asyncio.Event()
         self.answered = bytearray()  # the last bytes from the sidecar
         self._servers, self._writers = [], []
+        self._word, self._requests_left = b"", 0
         # A second socket keeps each port reserved while the proxy refuses connections.
         self._reserved = {address: socket.socket() for address in (sidecar.grpc, sidecar.http)}
         for each in self._reserved.values():
@@ -253,12 +255,25 @@ class Proxy:
                     from_sidecar, to_sidecar = await asyncio.open_connection(*target.split(":"))
                     self._writers.append(to_sidecar)
                     await asyncio.gather(
-                        _copy(reader, to_sidecar, self.requests, bytearray()),
-                        _copy(from_sidecar, writer, self.answers, self.answered),
+                        _copy(reader, to_sidecar, self.requests, self._requested),
+                        _copy(from_sidecar, writer, self.answers, self._answered),
                     )
                 writer.close()
 
             self._servers.append(await asyncio.start_server(forward, *each.getsockname(), reuse_port=True))
+
+    def silence_after(self, word: bytes, count: int) -> None:
+        """Holds the answers back when this number of requests with the word have passed."""
+        self._word, self._requests_left = word, count
+
+    def _requested(self, data: bytes) -> None:
+        if self._requests_left and self._word in data:
+            self._requests_left -= 1
+            if not self._requests_left:
+                self.answers.clear()
+
+    def _answered(self, data: bytes) -> None:
+        self.answered[:] = (self.answered + data)[-65536:]
 
     def silence(self) -> None:
         """The open connections never pass anything again, not even their end. New connections work."""
@@ -275,11 +290,11 @@ class Proxy:
         self.flow()
 
 
-async def _copy(reader, writer, flowing, last):
+async def _copy(reader, writer, flowing, passed):
     with suppress(OSError):
         while (data := await reader.read(65536)) and await flowing.wait() and not writer.is_closing():
             writer.write(data)
-            last[:] = (last + data)[-65536:]
+            passed(data)
             await writer.drain()
     await flowing.wait()
     writer.close()

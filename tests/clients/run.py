@@ -10,6 +10,7 @@ from pathlib import Path
 import bench
 import example
 import jobs
+import outage
 import replicas
 import restarts
 import scenarios
@@ -114,6 +115,9 @@ class Run:
             await asyncio.gather(
                 *(in_turn(*case, place, *form) for case in cases for place in self.cluster.places for form in forms)
             )
+        for kills in (False, True) if self.options.full else (False,):
+            name = f"no registration is deleted when all members {'die' if kills else 'hang'} for longer than the TTL"
+            await self.report(name, outage.run(self.cluster, self.holders, kills))
         bank = Bank(self.cluster, self.holders, 10 if self.options.full else 1)
         await self.report("transfers keep the sum, nobody deadlocks, and the counter is exact", bank.run())
 

@@ -14,6 +14,7 @@ from contest import LONG_TTL
 from driver import Command, Driver
 
 FIRST = "the-first-change"
+LASTING = ("locks ", "bind ", "update ", "register ", "cache ", "candidate ")
 _namespaces = itertools.count(1)
 
 
@@ -40,6 +41,7 @@ class Case:
         self._commands: dict[str, Command] = {}
         self._proxy = Proxy(sidecar)
         self._client: Command
+        self._rival = ""
 
     async def run(self, steps: Callable[["Case"], Awaitable[None]]) -> None:
         await self._connect(self._sidecar)
@@ -47,7 +49,7 @@ class Case:
             await steps(self)
         finally:
             for command in self._commands.values():
-                if command.line.startswith(("locks ", "bind ", "update ")):
+                if command.line.startswith(LASTING):
                     command.tell("end")
                     await answer(command)
             await self._driver.finish(self._client, "close", "done")
@@ -89,6 +91,18 @@ class Case:
             await self._proxy.open()
         keys = re.findall(r"(k\d)=", outcome(await answer(watch)))
         require(keys == ["k1", "k2", "k3", "k4"], f"{watch} got {watch.events}")
+
+    async def lost_transfer(self) -> None:
+        """a transfer whose answer is lost is applied once, or says that it may be"""
+        await self._use_proxy()
+        self._proxy.silence_after(b"the-receiver", 2)  # its read, and then the commit
+        transfer = self._send(self._verb, "transfer", "-", "a", "the-receiver", "1")
+        await until("the write", lambda: self._stored("a"))
+        self._proxy.cut()
+        await self._proxy.open()
+        end = await answer(transfer)
+        require(end.get("text") == "-1,1" or end.get("maybe"), f"{transfer} hides that it was applied: {end}")
+        await self.follow(["until get the-receiver 0 => 1@$a"])
 
     async def _use_proxy(self) -> None:
         await self._driver.finish(self._client, "close", "done")
@@ -135,6 +149,17 @@ class Case:
                 revision = (await self._call("ValueService/ListValues"))["revision"]
                 with suppress(urllib.error.HTTPError):  # another client has deleted more
                     await self._call("ValueService/CompactHistory", keepFromRevision=revision)
+            case "rival", (key,):
+                self._rival = (await self._call("SessionService/CreateSession", ttl=f"{LONG_TTL}s"))["sessionId"]
+                value = b64encode(b"rival").decode()
+                await self._call("ValueService/PutValue", key=key, value=value, boundSessionId=self._rival)
+            case "rival-ends", ():
+                await self._cluster.call("SessionService/CloseSession", sessionId=self._rival)
+            case "whole", (name,):
+                views = [event["values"] for event in self._commands[name].seen("view")]
+                require(len(views) > 1, f"{self._commands[name]} reported no change")
+                halves = [view for view in views if sum(map(int, view.values()))]
+                require(not halves, f"{self._commands[name]} showed half a transaction: {halves[:3]}")
             case "close", ():
                 await self._driver.finish(self._client, "close", "done")
                 await self._connect(self._sidecar)
@@ -164,7 +189,8 @@ class Case:
 
 def rounds() -> list[list[tuple[str, Callable[[Case], Awaitable[None]]]]]:
     """Returns the name and the steps of each case. Those that delete the history of all have a round of their own."""
-    usual, compacting = [(steps.__doc__, steps) for steps in (Case.lost_answer, Case.broken_watch)], []
+    usual = [(steps.__doc__, steps) for steps in (Case.lost_answer, Case.lost_transfer, Case.broken_watch)]
+    compacting = []
     for block in Path(__file__).with_name("value-cases.txt").read_text().split("\ncase ")[1:]:
         name, *lines = block.strip().splitlines()
         (compacting if "compact" in lines else usual).append((name, partial(Case.follow, lines=lines)))
