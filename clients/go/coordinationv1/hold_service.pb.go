@@ -329,6 +329,8 @@ type HoldRequest_Open struct {
 	// The socket of the client. If it is the socket that the sidecar sees, the session ends 500 ms after the client
 	// has closed it, for example because the process was killed. Otherwise a session whose stream breaks ends one
 	// TTL after the last ping. A client that sets it must not close the socket while work runs under its holds.
+	// If the connection breaks, the work must stop within these 500 ms, unless the port of the sidecar refuses
+	// connections, or a pong had socket_differs.
 	Socket        *ClientSocket `protobuf:"bytes,4,opt,name=socket,proto3" json:"socket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -969,6 +971,9 @@ type HoldResponse_Pong struct {
 	// How long all holds are guaranteed, counted from the moment at which the ping was sent. If this stays 0 for
 	// 5 s, the stream ends with NO_LEADER.
 	GuaranteedFor *durationpb.Duration `protobuf:"bytes,2,opt,name=guaranteed_for,json=guaranteedFor,proto3" json:"guaranteed_for,omitempty"`
+	// Whether the client has named another socket than the sidecar sees, as behind a proxy. A broken connection then
+	// leaves the guarantee in force. Sidecars before 0.10.0 never set it.
+	SocketDiffers bool `protobuf:"varint,3,opt,name=socket_differs,json=socketDiffers,proto3" json:"socket_differs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1015,6 +1020,13 @@ func (x *HoldResponse_Pong) GetGuaranteedFor() *durationpb.Duration {
 		return x.GuaranteedFor
 	}
 	return nil
+}
+
+func (x *HoldResponse_Pong) GetSocketDiffers() bool {
+	if x != nil {
+		return x.SocketDiffers
+	}
+	return false
 }
 
 // A hold was granted. The application may use it while the guarantee lasts.
@@ -1357,7 +1369,7 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\x92\v\n" +
+	"\amessage\"\xba\v\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
@@ -1378,10 +1390,11 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
 	"bound_keys\x18\b \x01(\bR\tboundKeys\x12\x1f\n" +
 	"\vgroup_times\x18\t \x01(\bR\n" +
-	"groupTimes\x1ad\n" +
+	"groupTimes\x1a\x8b\x01\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
-	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xff\x02\n" +
+	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x12%\n" +
+	"\x0esocket_differs\x18\x03 \x01(\bR\rsocketDiffers\x1a\xff\x02\n" +
 	"\aGranted\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12#\n" +
 	"\rfencing_token\x18\x02 \x01(\x03R\ffencingToken\x124\n" +

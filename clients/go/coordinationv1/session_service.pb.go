@@ -964,7 +964,9 @@ type AttachSessionRequest_Heartbeat struct {
 	Sequence int64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The socket of the client; set it in the first heartbeat after Attached. If it is the socket that the sidecar
 	// sees, the session ends after the grace time when the socket is closed, for example because the process was
-	// killed. A client that sets it must not close the connection while it relies on the session.
+	// killed. A client that sets it must not close the connection while it relies on the session. If the connection
+	// breaks, the client must stop its work within the grace time, unless it attaches again, the port of the sidecar
+	// refuses connections, or a reply had socket_differs.
 	Socket        *ClientSocket `protobuf:"bytes,2,opt,name=socket,proto3" json:"socket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1108,6 +1110,9 @@ type AttachSessionResponse_HeartbeatReply struct {
 	State SessionState `protobuf:"varint,2,opt,name=state,proto3,enum=synod.coordination.v1.SessionState" json:"state,omitempty"`
 	// As in Attached, but counted from the moment at which the heartbeat with that sequence number was sent.
 	GuaranteedFor *durationpb.Duration `protobuf:"bytes,3,opt,name=guaranteed_for,json=guaranteedFor,proto3" json:"guaranteed_for,omitempty"`
+	// Whether the client has named another socket than the sidecar sees, as behind a proxy. A broken connection then
+	// leaves the guarantee in force. Sidecars before 0.10.0 never set it.
+	SocketDiffers bool `protobuf:"varint,4,opt,name=socket_differs,json=socketDiffers,proto3" json:"socket_differs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1161,6 +1166,13 @@ func (x *AttachSessionResponse_HeartbeatReply) GetGuaranteedFor() *durationpb.Du
 		return x.GuaranteedFor
 	}
 	return nil
+}
+
+func (x *AttachSessionResponse_HeartbeatReply) GetSocketDiffers() bool {
+	if x != nil {
+		return x.SocketDiffers
+	}
+	return false
 }
 
 // The state of the session changed.
@@ -1415,7 +1427,7 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\x02ip\x18\x02 \x01(\fR\x02ip\x12\x12\n" +
 	"\x04port\x18\x03 \x01(\x05R\x04port\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\x03R\x06device\x12\x14\n" +
-	"\x05inode\x18\x05 \x01(\x03R\x05inode\"\xcc\v\n" +
+	"\x05inode\x18\x05 \x01(\x03R\x05inode\"\xf3\v\n" +
 	"\x15AttachSessionResponse\x12S\n" +
 	"\battached\x18\x01 \x01(\v25.synod.coordination.v1.AttachSessionResponse.AttachedH\x00R\battached\x12f\n" +
 	"\x0fheartbeat_reply\x18\x02 \x01(\v2;.synod.coordination.v1.AttachSessionResponse.HeartbeatReplyH\x00R\x0eheartbeatReply\x12]\n" +
@@ -1429,11 +1441,12 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x129\n" +
 	"\x05state\x18\x03 \x01(\x0e2#.synod.coordination.v1.SessionStateR\x05state\x12@\n" +
 	"\x0eguaranteed_for\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x12%\n" +
-	"\x0esession_number\x18\x05 \x01(\x03R\rsessionNumber\x1a\xa9\x01\n" +
+	"\x0esession_number\x18\x05 \x01(\x03R\rsessionNumber\x1a\xd0\x01\n" +
 	"\x0eHeartbeatReply\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x129\n" +
 	"\x05state\x18\x02 \x01(\x0e2#.synod.coordination.v1.SessionStateR\x05state\x12@\n" +
-	"\x0eguaranteed_for\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x1a\xbe\x01\n" +
+	"\x0eguaranteed_for\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x12%\n" +
+	"\x0esocket_differs\x18\x04 \x01(\bR\rsocketDiffers\x1a\xbe\x01\n" +
 	"\vStateChange\x129\n" +
 	"\x05state\x18\x01 \x01(\x0e2#.synod.coordination.v1.SessionStateR\x05state\x12@\n" +
 	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x122\n" +

@@ -2,8 +2,10 @@ package dev.synod.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import dev.synod.api.ClaimCalls;
 import dev.synod.api.SessionClock;
 import dev.synod.claim.Backoff;
+import dev.synod.claim.Disconnect;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
@@ -42,6 +44,8 @@ final class Attachment {
     private final long marginNanos;
     private final Backoff backoff = new Backoff();
     private @Nullable Stream stream;
+    /** The stream that was attached last. It may have ended, or the session may be moving away from it. */
+    private @Nullable Stream home;
     private @Nullable Future<?> timer;
     private SessionState toldState = SessionState.JEOPARDY;
     private long attachments;
@@ -114,7 +118,15 @@ final class Attachment {
         if (timer != null) {
             timer.cancel(false);
         }
+        leaveHome();
         cut("the client closed the session");
+    }
+
+    private void leaveHome() {
+        if (home != null) {
+            home.disconnect.cancel();
+            home = null;
+        }
     }
 
     private void connect() {
@@ -224,6 +236,8 @@ final class Attachment {
                 }
                 generation = notice.getAttachGeneration();
                 from.attached = true;
+                leaveHome();
+                home = from;
                 patienceNanos = UNANSWERED_MAX * clock.heartbeatNanos();
                 client.link().attachedOver(from.channel);
                 backoff.reset();
@@ -235,6 +249,9 @@ final class Attachment {
             }
             case HEARTBEAT_REPLY -> {
                 AttachSessionResponse.HeartbeatReply notice = message.getHeartbeatReply();
+                if (notice.getSocketDiffers()) {
+                    from.disconnect.socketDiffers();
+                }
                 answered(notice.getSequence(), notice.getState(), notice.getGuaranteedFor());
                 if (clock.unanswered() == 0) {
                     nextHeartbeatNanos = aligned(heartbeatNanos + clock.restNanos(), now,
@@ -301,6 +318,9 @@ final class Attachment {
     }
 
     private void streamEnded(Stream from, @Nullable Throwable failure) {
+        if (from == home && failure != null) {
+            from.disconnect.streamEnded(ClaimCalls.error(failure));
+        }
         if (closed || from != stream) {
             return;
         }
@@ -313,6 +333,13 @@ final class Attachment {
         broken(client.time().nanos());
         publish();
         schedule();
+    }
+
+    private void disconnected(boolean keepsGuarantee) {
+        if (!keepsGuarantee) {
+            clock.endBy(client.time().nanos());
+            publish();
+        }
     }
 
     private void broken(long now) {
@@ -375,6 +402,8 @@ final class Attachment {
         private final Channel channel = client.link().channel();
         private final ClientCall<AttachSessionRequest, AttachSessionResponse> call;
         private final StreamObserver<AttachSessionRequest> up;
+        private final StreamSocket socket = new StreamSocket(client, Attachment.this::disconnected);
+        private final Disconnect disconnect = Disconnect.ofAttachment(graceNanos, socket);
         private long attachSequence;
         private boolean attached;
         private boolean namedSocket;
@@ -401,10 +430,11 @@ final class Attachment {
                 return null;
             }
             namedSocket = true;
-            return client.link().socket(call.getAttributes());
+            return socket.name(call.getAttributes(), disconnect);
         }
 
         void cancel(String why) {
+            disconnect.cancel(); // the connection stays open, so the sidecar knows that the client lives
             call.cancel(why, null);
         }
 

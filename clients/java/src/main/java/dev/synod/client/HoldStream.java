@@ -1,6 +1,8 @@
 package dev.synod.client;
 
+import dev.synod.api.ClaimCalls;
 import dev.synod.api.SessionClock;
+import dev.synod.claim.Disconnect;
 import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.ErrorReason;
@@ -19,8 +21,8 @@ import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -41,10 +43,6 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     /** A new session waits for the disks of the members. */
     private static final long OPEN_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** After these, the session lasts as long as it was guaranteed. After others, it may have been closed. */
-    private static final Set<ErrorReason> DISCONNECTS = Set.of(ErrorReason.ERROR_REASON_SIDECAR_UNAVAILABLE,
-            ErrorReason.ERROR_REASON_DRAINING, ErrorReason.ERROR_REASON_NO_LEADER);
-
     final long ttlNanos;
     final CompletableFuture<Void> answered = new CompletableFuture<>();
     final CompletableFuture<Void> guaranteed = new CompletableFuture<>();
@@ -55,9 +53,13 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     private final ManagedChannel connection;
     private final ClientCall<HoldRequest, HoldResponse> call;
     private final SessionClock clock;
+    private final StreamSocket socket;
+    private final Disconnect disconnect;
     private final Map<Long, StreamHold> holds = new ConcurrentHashMap<>();
     private volatile Session.StateSnapshot standing;
     private HoldResponse.@Nullable Opened opened;
+    /** The error with which the call has ended. The holds get it when {@link #disconnect} has decided. */
+    private @Nullable CoordinationException closedBy;
     private Runnable cancelExpiry = () -> {};
     private long lastId;
     /** Counted in pings, so that a pause of this process is not mistaken for a silent sidecar. */
@@ -74,6 +76,8 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         long now = client.time().nanos();
         clock = new SessionClock(Attachment.marginNanos(ttlNanos), now, client.time().wallMillis());
         standing = new Session.StateSnapshot(SessionState.ACTIVE, now, clock.wallAheadNanos());
+        socket = new StreamSocket(client, this::disconnected);
+        disconnect = Disconnect.ofHolds(socket);
         Bearer token = settings.token();
         Channel channel = token == null ? connection : ClientInterceptors.intercept(connection, token);
         call = channel.newCall(HoldServiceGrpc.getHoldMethod(),
@@ -191,8 +195,8 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
             answered.complete(null);
             HoldRequest.Open.Builder open = HoldRequest.Open.newBuilder().setTtl(Times.proto(ttlNanos))
                     .setIdentity(settings.identity()).setNamespace(client.namespace());
-            ClientSocket socket = client.link().socket(call.getAttributes());
-            send(HoldRequest.newBuilder().setOpen(socket == null ? open : open.setSocket(socket)));
+            ClientSocket named = socket.name(call.getAttributes(), disconnect);
+            send(HoldRequest.newBuilder().setOpen(named == null ? open : open.setSocket(named)));
         });
     }
 
@@ -204,16 +208,24 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         client.loop().execute(() -> {
-            CoordinationException why = Failures.of(status.asRuntimeException(trailers), "Hold", false);
-            if (!over && DISCONNECTS.contains(why.reason())) {
-                holds.values().forEach(StreamHold::disconnect);
+            RuntimeException failure = status.asRuntimeException(trailers);
+            CoordinationException why = Failures.of(failure, "Hold", false);
+            if (over || opened == null) {
+                end(why);
+                return;
             }
-            if (opened != null) { // the error may concern one hold; the next stream shows whether it lasts
-                why = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
-                        String.valueOf(why.getMessage()));
-            }
-            end(why);
+            // The error may concern one hold. The next stream shows whether it lasts.
+            closedBy = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
+                    String.valueOf(why.getMessage()));
+            disconnect.streamEnded(ClaimCalls.error(failure));
         });
+    }
+
+    private void disconnected(boolean keepsGuarantee) {
+        if (keepsGuarantee && !over) {
+            holds.values().forEach(StreamHold::disconnect);
+        }
+        end(Objects.requireNonNull(closedBy));
     }
 
     private void heard(HoldResponse message) {
@@ -229,6 +241,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
                 List.copyOf(holds.values()).forEach(this::ask);
             }
             case PONG -> {
+                if (message.getPong().getSocketDiffers()) {
+                    disconnect.socketDiffers();
+                }
                 check(); // first, so that a late pong cannot revive a hold
                 clock.answered(message.getPong().getSequence(),
                         dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE,
@@ -312,13 +327,13 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
 
     private void handOut(StreamHold hold) {
         HoldResponse.Granted grant = hold.grant;
-        if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
+        if (grant != null && !hold.granted.isDone() && !hold.dropped && closedBy == null && leftNanos() > 0) {
             hold.granted.complete(grant);
         }
     }
 
     private void send(HoldRequest.Builder request) {
-        if (!over) {
+        if (!over && closedBy == null) {
             call.sendMessage(request.build());
         }
     }

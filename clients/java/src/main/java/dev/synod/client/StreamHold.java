@@ -161,7 +161,7 @@ final class StreamHold {
         }
     }
 
-    /** The stream ends, and the sidecar has not reported the end of the session. Call on the loop. */
+    /** The stream ends, and the session lasts as long as it was guaranteed. Call on the loop. */
     void disconnect() {
         if (!lost.isDone()) {
             signalledNanos = client.time().nanos();

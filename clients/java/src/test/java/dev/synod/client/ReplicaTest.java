@@ -15,6 +15,7 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import io.grpc.Status;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -243,6 +244,36 @@ final class ReplicaTest {
         } finally {
             process.destroyForcibly();
         }
+    }
+
+    @Test
+    void aTaskHasNoTimeToStopAfterAResetBecauseTheSidecarFreesItsShard() throws Exception {
+        assertThat(timeToStopAfter(sidecar::cut)).isZero();
+    }
+
+    @Test
+    void aTaskHasTheRestOfItsGuaranteeToStopAfterTheDeathOfTheSidecar() throws Exception {
+        sidecar.sessionKey = 0;
+
+        assertThat(timeToStopAfter(sidecar::die)).isGreaterThan(TTL.dividedBy(2));
+    }
+
+    @Test
+    void aTaskHasTheRestOfItsGuaranteeToStopAfterAResetAtAProxy() throws Exception {
+        sidecar.socketDiffers = true;
+
+        assertThat(timeToStopAfter(sidecar::cut)).isGreaterThan(TTL.dividedBy(2));
+    }
+
+    private Duration timeToStopAfter(Runnable fault) throws Exception {
+        var left = new CompletableFuture<Duration>();
+        start(shard -> {
+            shard.awaitSignal();
+            left.complete(shard.stoppingFor());
+        });
+        grantShard(0);
+        fault.run();
+        return left.get(1, MINUTES);
     }
 
     private Replica start(ShardTask task) throws Exception {

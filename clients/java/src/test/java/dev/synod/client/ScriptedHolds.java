@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
@@ -15,8 +16,10 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
@@ -37,6 +40,9 @@ final class ScriptedHolds implements AutoCloseable {
     HoldRequest.Drop lastDrop = HoldRequest.Drop.getDefaultInstance();
     volatile boolean hasJobs = true;
     volatile boolean hasGroups = true;
+    volatile boolean socketDiffers;
+    /** With 0, the client does not try to close its session. */
+    volatile long sessionKey = 1;
 
     private final Server server;
     private @Nullable StreamObserver<HoldResponse> stream;
@@ -89,6 +95,21 @@ final class ScriptedHolds implements AutoCloseable {
         stream = null;
     }
 
+    /** Closes the port and then the connections, as the end of the process does. */
+    void die() {
+        int port = server.getPort();
+        server.shutdown();
+        await().atMost(PATIENCE).until(() -> {
+            try {
+                new Socket(InetAddress.getLoopbackAddress(), port).close();
+                return false;
+            } catch (ConnectException refused) {
+                return true;
+            }
+        });
+        cut();
+    }
+
     @Override
     public void close() {
         synchronized (this) {
@@ -112,11 +133,12 @@ final class ScriptedHolds implements AutoCloseable {
                 public void onNext(HoldRequest request) {
                     HoldResponse.Builder response = HoldResponse.newBuilder();
                     if (request.hasOpen()) {
-                        response.getOpenedBuilder().setSessionId(1).setJobs(hasJobs).setGroups(hasGroups);
+                        response.getOpenedBuilder().setSessionId(sessionKey).setJobs(hasJobs)
+                                .setGroups(hasGroups);
                         send(response);
                     } else if (request.hasPing()) {
                         response.getPongBuilder().setSequence(request.getPing().getSequence())
-                                .setGuaranteedFor(Times.proto(TTL.toNanos()));
+                                .setGuaranteedFor(Times.proto(TTL.toNanos())).setSocketDiffers(socketDiffers);
                         send(response);
                         pings.incrementAndGet();
                     } else {

@@ -203,11 +203,20 @@ final class ScriptedSidecar implements AutoCloseable {
         return streams.size();
     }
 
-    /** Breaks the streams of sessions. */
+    /** Ends the streams of sessions with an error of the sidecar. */
     void cutStreams() {
+        endStreams(error(Status.Code.UNAVAILABLE, "NO_LEADER", false, 0));
+    }
+
+    /** Ends the streams of sessions with the error that a reset of their connections causes. */
+    void resetStreams() {
+        endStreams(Status.UNAVAILABLE.asRuntimeException());
+    }
+
+    private void endStreams(RuntimeException error) {
         for (StreamObserver<AttachSessionResponse> stream : List.copyOf(streams)) {
             streams.remove(stream);
-            stream.onError(Status.UNAVAILABLE.withDescription("cut").asRuntimeException());
+            stream.onError(error);
         }
     }
 

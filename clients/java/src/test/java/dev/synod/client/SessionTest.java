@@ -65,6 +65,21 @@ class SessionTest {
     }
 
     @Test
+    void losesItsGuaranteeSoonAfterAResetUnlessItAttachesAgain() {
+        sidecar.ttl(Duration.ofHours(1));
+        try (Coordination coordination = connected()) {
+            await().until(() -> sidecar.heartbeats.get() > 0); // it has named its socket
+            sidecar.refuseAttach(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", false, 0));
+
+            sidecar.resetStreams();
+
+            await().until(() -> coordination.session().guaranteedFor().isZero());
+            sidecar.refuseAttach(null);
+            await().until(() -> coordination.session().state() == SessionState.ACTIVE);
+        }
+    }
+
+    @Test
     void isActiveAgainWhenTheSidecarRespondsAgain() {
         try (Coordination coordination = connected()) {
             sidecar.fallSilent();

@@ -117,7 +117,13 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
 
     void tell(AgentEffect.SendToStream tell) {
         revision = tell.revision();
-        feed.add(SessionRequests.response(tell.message(), revision), 1, revision);
+        AttachSessionResponse response = SessionRequests.response(tell.message(), revision);
+        if (response.hasHeartbeatReply() && presence.socketDiffers()) {
+            response = response.toBuilder()
+                    .setHeartbeatReply(response.getHeartbeatReply().toBuilder().setSocketDiffers(true))
+                    .build();
+        }
+        feed.add(response, 1, revision);
         if (tell.message() instanceof SessionMessage.StateChange change && change.isLast()) {
             feed.complete();
         } else if (!attached && tell.message() instanceof SessionMessage.Attached) {

@@ -205,6 +205,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         }
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getPongBuilder().setSequence(reply.getSequence())
+                .setSocketDiffers(open.hasSocket() && reply.getSocketDiffers())
                 .setGuaranteedFor(reply.getGuaranteedFor()); // 0 in all other states
         stream.send(response);
     }

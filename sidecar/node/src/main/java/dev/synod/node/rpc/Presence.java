@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Presence {
     private final @Nullable ApplicationSocket socket;
+    private boolean isNamed;
     private boolean isDirect;
     private boolean saidGoodbye;
 
@@ -20,9 +21,15 @@ public final class Presence {
 
     /** Notes the socket that the client names, if it does. */
     public void heartbeat(AttachSessionRequest.Heartbeat heartbeat) {
-        if (heartbeat.hasSocket() && socket != null) {
-            isDirect = socket.leadsTo(heartbeat.getSocket());
+        if (heartbeat.hasSocket()) {
+            isNamed = true;
+            isDirect = socket != null && socket.leadsTo(heartbeat.getSocket());
         }
+    }
+
+    /** Whether the client has named another socket than this process sees. */
+    public boolean socketDiffers() {
+        return isNamed && !isDirect;
     }
 
     /** The client has completed its side of the stream. */

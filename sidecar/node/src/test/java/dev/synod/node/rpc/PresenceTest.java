@@ -57,13 +57,14 @@ class PresenceTest {
         assertThat(served.defects()).isEmpty();
     }
 
-    private void name(UnaryOperator<ClientSocket.Builder> change) {
+    /** Returns whether the sidecar reports that it sees another socket. */
+    private boolean name(UnaryOperator<ClientSocket.Builder> change) {
         ClientSocket own =
                 Objects.requireNonNull(ClientSockets.of(socket.localAddress(), socket.remoteAddress()));
         session.requests()
                 .onNext(AttachSessionRequest.newBuilder().setHeartbeat(AttachSessionRequest.Heartbeat
                         .newBuilder().setSequence(1).setSocket(change.apply(own.toBuilder()))).build());
-        session.received().next();
+        return session.received().next().getHeartbeatReply().getSocketDiffers();
     }
 
     /** Closes the socket without a word of HTTP/2, as the end of a process does. */
@@ -77,7 +78,7 @@ class PresenceTest {
 
     @Test
     void aClientThatClosesItsOwnSocketGetsTheGrace() {
-        name(own -> own);
+        assertThat(name(own -> own)).isFalse();
 
         closeSocket();
 
@@ -110,7 +111,7 @@ class PresenceTest {
 
     @Test
     void aClientBehindAProxyKeepsItsGuarantee() {
-        name(own -> own.setPort(own.getPort() + 1));
+        assertThat(name(own -> own.setPort(own.getPort() + 1))).isTrue();
 
         closeSocket();
 

@@ -141,6 +141,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
             AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
             response.getHeartbeatReplyBuilder()
                     .setSequence(heartbeat.getSequence())
+                    .setSocketDiffers(presence.socketDiffers())
                     .setState(state(standing.status()))
                     .setGuaranteedFor(Views.duration(standing.guaranteedFor()));
             return response;
