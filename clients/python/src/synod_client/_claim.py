@@ -48,6 +48,9 @@ class Claim:
         self.cancelled = False
         self.finish_within = 0.0
         self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
+        self.writes: set[object] = set()  # the calls of its block that are under way, and may write
+        self.has_unanswered_write = False
+        self.wrote_elsewhere = False  # in another task or thread, whose result the block may not have seen
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -57,6 +60,7 @@ class Claim:
         self.grant: Message = {}
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
+        self.asked = False  # in any session
         self.reported = self.reported_busy = self.dropped = False
         self.moving = False  # the work of a shard must end, but its hold stays valid
         self.freed = False  # the sidecar confirmed the end, or is not expected to

@@ -27,7 +27,6 @@ from ._waiting import Changes, now, start_thread
 
 # Further claims wait in the client, so that a crowd at one lock leaves space for other locks.
 _WAITERS_PER_NAME_MAX = 8
-_CLAIMS_MAX = 4096
 # How long the answer of the sidecar may take after the limit of a wait, or after the last block of a closed client.
 _ANSWER_SECONDS = 1.5
 # Longer than the sidecar looks for a quorum before it reports that there is none.
@@ -254,8 +253,9 @@ class Session:
         has_turn = claim in itertools.islice(queue, _WAITERS_PER_NAME_MAX)
         if not (has_turn and stream and stream.opened):
             return False
-        if len(stream.claims) >= _CLAIMS_MAX:
-            claim.refusal = SynodError("This client has 4096 holds, the limit. Release some.", "CONNECTION_LIMIT")
+        if not stream.has_room_for(claim):
+            text = "This client is at or near its limit of 4096 holds and waits. Release some."
+            claim.refusal = SynodError(text, "CONNECTION_LIMIT")
             return False
         try:
             stream.require_support(claim)
@@ -269,8 +269,9 @@ class Session:
             request["jobControl"] = True
         if claim.wait is not None:
             request["wait"] = f"{max(0.0, self.began(claim) + claim.wait - now()):.3f}s"
+        claim.asked = True
         claim.id = request["id"] = next(self._ids)
-        stream.claims[claim.id] = claim
+        stream.add(claim)
         stream.send({"hold": request})
         return not stream.unsent
 
@@ -372,6 +373,8 @@ class Session:
         elif warning := message.get("warning"):
             log.warning("%s", warning["message"])
         elif (ended := message.get("ended")) and (claim := stream.claims.get(int(ended["id"]))):
+            if claim.kind == "key" and claim.token and not claim.ended:
+                self._reconcile(claim)  # a key that is replaced at once is lost, and not refused
             if not claim.ended:
                 self._refuse(claim, from_sidecar(ended))
             elif claim.is_job and claim.dropped and ended["reason"] != "DROPPED":
@@ -382,7 +385,7 @@ class Session:
                 claim.dropped = claim.freed = True
                 claim.changes.notify()
             else:
-                del stream.claims[int(ended["id"])]
+                stream.remove(int(ended["id"]))
             if claim.ended:
                 self._reconcile(claim)
 
@@ -427,7 +430,7 @@ class Session:
                 kind = "job" if claim.is_job else "replica of the group"
                 log.error("The %s %r does not run, and keeps trying. %s", kind, claim.name, claim.refusal)
             if claim.token and not claim.granted and stream and stream.guarantee.left() and not self.closed:
-                claim.guarantee = stream.guarantee
+                stream.grant(claim)
                 self._leave_queue(claim)
                 claim.changes.notify()
             return
@@ -446,7 +449,7 @@ class Session:
             # A group can be joined again only after the end of the previous place.
             if not claim.freed and (claim.is_job or ((claim.granted or claim.kind == "group") and not self.closed)):
                 return
-            del stream.claims[claim.id]
+            stream.remove(claim.id)
         self._claims.pop(claim, None)
         if not claim.freed:
             claim.freed = True
@@ -501,8 +504,8 @@ class Session:
         while stream.opened and now() < expiry and not self.inherited():
             try:
                 if stream.key:
-                    request = {"sessionId": str(stream.key)}
-                    self.sidecar.call("SessionService/CloseSession", request, now() + _SILENCE_SECONDS, writes=True)
+                    request, deadline = {"sessionId": str(stream.key)}, now() + _SILENCE_SECONDS
+                    self.sidecar.call_now("SessionService/CloseSession", request, deadline, writes=True)
                     break
                 stream.receive(stream.wait(expiry - now()))  # until the sidecar closes the connection
             except SynodError as error:
@@ -521,8 +524,9 @@ def _until_stored(claim: Claim, deadline: float) -> float:
 
 
 def _queue_of(claim: Claim) -> object:
-    """A claim that tries only once must not stand behind claims that wait."""
-    return claim.name, claim.kind, claim.wait == 0
+    """A claim that tries only once must not stand behind claims that wait. A set waits for its first lock first."""
+    name = claim.request["locks"]["names"][0] if claim.kind == "locks" else claim.name
+    return name, claim.kind, claim.wait == 0
 
 
 def end_all_work() -> None:

@@ -22,8 +22,8 @@ _BROKEN = (OSError, HTTPException, ValueError)
 CALLS_MAX = 16
 
 
-def encode(value: bytes | str) -> str:
-    return b64encode(value.encode() if isinstance(value, str) else value).decode()
+def encode(value: bytes) -> str:
+    return b64encode(value).decode()
 
 
 class Sidecar:
@@ -97,24 +97,12 @@ class Sidecar:
             connection.close()
 
     def call(self, method: str, body: Message, deadline: float, writes: bool = False) -> Message:
-        """Waits for its turn. Repeats a read, and a write that the sidecar has not accepted."""
+        """Like `call_now()`, but it first waits for its turn."""
         turn = (Changes(), deadline)
-        failure: SynodError | None = None
         try:
             self._calls.append(turn)
             turn[0].wait(lambda: 0 if turn in self._calls[:CALLS_MAX] else deadline - now())
-            while now() < deadline:
-                try:
-                    with self.request(f"/v1/{method}", deadline, body, writes=writes) as (connection, response):
-                        return _read(connection, response, deadline)
-                except SynodError as error:
-                    refused = error.reason in ("SIDECAR_UNAVAILABLE", "DRAINING", *BUSY) and not error.maybe_applied
-                    if not (refused if writes else is_temporary(error)):
-                        raise
-                    if not failure or now() < deadline:  # an attempt that was cut short does not know the cause
-                        failure = error
-                time.sleep(min(RETRY_SECONDS, _left(deadline)))
-            raise failure or self.unavailable("timed out behind other calls of this client")
+            return self.call_now(method, body, deadline, writes)
         finally:
             # An exception from a signal handler may have left a call behind.
             for each in (turn, *(each for each in self._calls[:CALLS_MAX] if each[1] < now())):
@@ -122,6 +110,22 @@ class Sidecar:
                     self._calls.remove(each)
             for changes, _ in self._calls[:CALLS_MAX]:
                 changes.notify()
+
+    def call_now(self, method: str, body: Message, deadline: float, writes: bool = False) -> Message:
+        """Repeats a read, and a write that the sidecar has not accepted."""
+        failure: SynodError | None = None
+        while now() < deadline:
+            try:
+                with self.request(f"/v1/{method}", deadline, body, writes=writes) as (connection, response):
+                    return _read(connection, response, deadline)
+            except SynodError as error:
+                refused = error.reason in ("SIDECAR_UNAVAILABLE", "DRAINING", *BUSY) and not error.maybe_applied
+                if not (refused if writes else is_temporary(error)):
+                    raise
+                if not failure or now() < deadline:  # an attempt that was cut short does not know the cause
+                    failure = error
+            time.sleep(min(RETRY_SECONDS, _left(deadline)))
+        raise failure or self.unavailable("timed out behind other calls of this client")
 
 
 def _left(deadline: float) -> float:

@@ -3,6 +3,7 @@
 import json
 import selectors
 import socket
+from collections import defaultdict
 from contextlib import suppress
 from ipaddress import ip_address
 from pathlib import Path
@@ -15,6 +16,9 @@ from ._waiting import now
 
 _CONNECT_SECONDS_MAX = 10
 _FLUSH_SECONDS = 0.01
+_CLAIMS_MAX = 4096
+# The last places are only for kinds of claims that have no crowd.
+_RESERVED_CLAIMS, _CROWD_MIN = 512, 32
 
 
 class Stream:
@@ -22,6 +26,7 @@ class Stream:
         self._sidecar = sidecar
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
+        self._crowds: defaultdict[object, set[Claim]] = defaultdict(set)  # claims that wait, and keys
         self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
         self.has_lock_sets = self.has_bound_keys = self.has_group_times = False
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
@@ -52,6 +57,26 @@ class Stream:
         ip, port = self._socket.getsockname()[:2]
         own = {"hostName": host_name, "ip": encode(ip_address(ip).packed), "port": port}
         self.send({"open": {**request, "socket": own}})
+
+    def has_room_for(self, claim: Claim) -> bool:
+        is_crowd = len(self._crowd_of(claim)) >= _CROWD_MIN
+        return len(self.claims) < _CLAIMS_MAX - (_RESERVED_CLAIMS if is_crowd else 0)
+
+    def add(self, claim: Claim) -> None:
+        self.claims[claim.id] = claim
+        self._crowd_of(claim).add(claim)
+
+    def grant(self, claim: Claim) -> None:
+        claim.guarantee = self.guarantee
+        if claim.kind != "key":
+            self._crowd_of(claim).discard(claim)
+
+    def remove(self, id: int) -> None:
+        claim = self.claims.pop(id)
+        self._crowd_of(claim).discard(claim)
+
+    def _crowd_of(self, claim: Claim) -> set[Claim]:
+        return self._crowds[claim.kind, claim.wait == 0]
 
     def require_support(self, claim: Claim) -> None:
         """An older sidecar would end the stream, or ignore a setting."""
