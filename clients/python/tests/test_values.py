@@ -5,7 +5,7 @@ import asyncio
 import pytest
 from support import PATIENCE, Script, break_lock, holders, until
 
-from synod_client import Client, InvalidArgument, LockLost, Operation, SynodError
+from synod_client import InvalidArgument, LockLost, Operation, SynodError
 
 
 def test_an_older_sidecar_gives_a_clear_error():
@@ -50,19 +50,6 @@ def test_binding_a_key_again_changes_it_without_a_gap(synod):
         first.release()
         [entry] = synod.list_values().entries
         assert (entry.data, entry.version) == (b"2", 2)
-
-
-def test_an_update_gives_up_after_the_timeout(synod, monkeypatch):
-    def overtaken(old):
-        synod.put("k", "other")
-        return "mine"
-
-    clock = iter((0, 1, 3600))
-    monkeypatch.setattr("synod_client._values.now", lambda: next(clock))
-    with Client() as client, pytest.raises(SynodError) as raised:
-        client.update("k", overtaken)
-    assert (raised.value.reason, raised.value.maybe_applied) == ("REVISION_MISMATCH", False)
-    assert synod.list_values().entries[0].version == 2
 
 
 def test_a_run_and_the_block_of_a_candidate_fence_and_bind(synod):

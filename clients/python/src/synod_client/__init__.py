@@ -9,10 +9,12 @@ from ._hold import BoundKey, Fence, Hold, LockSet, current_hold
 from ._job import Run
 from ._membership import Shard
 from ._transaction import Change, CommitResult, Condition, Entry, Listing, Operation, Result
+from ._update import AsyncTransaction, Transaction
 from ._watch import Leader, Value
 
 __all__ = [
     "AccessDenied",
+    "AsyncTransaction",
     "BoundKey",
     "Candidate",
     "Change",
@@ -37,6 +39,7 @@ __all__ = [
     "Run",
     "Shard",
     "SynodError",
+    "Transaction",
     "Unavailable",
     "Value",
     "current_hold",

@@ -2,9 +2,10 @@
 
 import hashlib
 import math
+import numbers
 import re
-from collections.abc import Iterable
-from typing import NamedTuple
+from collections.abc import Iterable, Mapping
+from typing import Any, NamedTuple
 
 from ._errors import InvalidArgument
 from ._sidecar import Message, encode
@@ -17,6 +18,7 @@ _LOCKS_MAX = 16
 SHARDS_MAX = 1024
 _SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
+_SURROGATE = re.compile("[\ud800-\udfff]")
 _NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
 
 
@@ -33,6 +35,7 @@ def escape(text: str) -> str:
     A valid name of at most 160 characters stays as it is. Any other text gives its first 64 characters, with `_` for
     each one that is not allowed, a dot, and 32 digits of its SHA-256.
     """
+    require(isinstance(text, str), f"the text is {text!r:.80}; use a string")
     if 0 < len(text) <= 160 and not _NOT_ALLOWED.search(text):
         return text
     return f"{_NOT_ALLOWED.sub('_', text[:64])}.{hashlib.sha256(text.encode(errors='replace')).hexdigest()[:32]}"
@@ -43,20 +46,51 @@ def require(condition: bool, message: str, reason: str = "ARGUMENT_INVALID") -> 
         raise InvalidArgument(message, reason)
 
 
+def is_text(given: object) -> bool:
+    """UTF-8 has no form for a lone surrogate."""
+    return isinstance(given, str) and not _SURROGATE.search(given)
+
+
+def is_seconds(given: Any, greatest: float = _WAIT_SECONDS_MAX) -> bool:
+    """False means no time, as in `wait=False`. But nobody means one second by True."""
+    return isinstance(given, numbers.Real) and given is not True and 0 <= float(given) <= greatest
+
+
+def checked_key(key: str) -> str:
+    """Also for a prefix, where None would mean all keys. The sidecar checks the characters."""
+    require(is_text(key), f"the key or prefix is {key!r:.80}; use a string", "NAME_INVALID")
+    return key
+
+
+def checked_list(name: str, given: Any, advice: str) -> list[Any]:
+    is_list = isinstance(given, Iterable) and not isinstance(given, str | bytes | bytearray | Mapping)
+    require(is_list, f"{name} is {given!r:.80}; use {advice}")
+    return list(given)
+
+
+def require_function(name: str, given: object) -> None:
+    require(callable(given), f"{name} is {given!r:.80}; use a function")
+
+
 def checked_name(name: str) -> str:
-    short = isinstance(name, str) and 0 < len(name.encode()) <= _NAME_BYTES_MAX
+    short = is_text(name) and 0 < len(name.encode()) <= _NAME_BYTES_MAX
     require(short, f"the name is {name!r:.80}; use a string of 1 to 256 characters", "NAME_INVALID")
     return name
 
 
 def checked_wait(wait: float | None) -> float | None:
     wait = None if wait == math.inf else wait
-    require(wait is None or 0 <= wait <= _WAIT_SECONDS_MAX, f"wait is {wait}; use seconds, or None for no limit")
+    require(wait is None or is_seconds(wait), f"wait is {wait!r:.80}; use seconds, or None for no limit")
     return wait
 
 
+def _checked_shared(shared: bool | None) -> bool:
+    require(shared is None or type(shared) is bool, f"shared is {shared!r:.80}; use True or False")
+    return bool(shared)
+
+
 def lock_request(name: str, shared: bool, permits: int | None) -> Message:
-    request: Message = {"lock": checked_name(name), "shared": bool(shared)}
+    request: Message = {"lock": checked_name(name), "shared": _checked_shared(shared)}
     if permits is not None:
         require(type(permits) is int and 1 <= permits <= 65536, f"permits is {permits!r}; allowed: 1 to 65536")
         request["permits"] = permits
@@ -64,11 +98,11 @@ def lock_request(name: str, shared: bool, permits: int | None) -> Message:
 
 
 def lock_set_request(names: Iterable[str], shared: bool) -> Message:
-    """The sidecar decides the order. The names are sorted only so that equal sets share a queue in the client."""
-    require(not isinstance(names, str), f"the names are {names!r:.80}; use a list of names")
+    """The sidecar decides the order. The names are sorted only because sets queue by their first name."""
+    require(isinstance(names, Iterable) and not isinstance(names, str), f"the names are {names!r:.80}; use a list")
     unique = sorted(set(map(checked_name, names)))
     require(1 <= len(unique) <= _LOCKS_MAX, f"the set of locks has {len(unique)} names; allowed: 1 to 16")
-    return {"locks": {"names": unique}, "shared": bool(shared)}
+    return {"locks": {"names": unique}, "shared": _checked_shared(shared)}
 
 
 def key_request(key: str, value: bytes | str) -> Message:
@@ -77,7 +111,6 @@ def key_request(key: str, value: bytes | str) -> Message:
 
 def stored_value(value: bytes | str) -> str:
     """The HTTP port would refuse a much larger value with another reason."""
-    require(isinstance(value, str | bytes | bytearray | memoryview), f"the value is {value!r:.80}; use bytes or str")
     return _encoded_value(value, _VALUE_BYTES_MAX)
 
 
@@ -107,14 +140,23 @@ def group_times(finish_within: float, settle_after: float | None, return_within:
         ("return_within", "returnWithin", return_within, 0, 3600),
     ):
         if seconds != default:
-            allowed = isinstance(seconds, int | float) and 0 <= seconds <= limit
-            require(allowed, f"{field} is {seconds!r}; allowed: 0 to {limit} seconds")
+            require(is_seconds(seconds, limit), f"{field} is {seconds!r}; allowed: 0 to {limit} seconds")
             times[key] = f"{seconds:.3f}s"
     return times
 
 
+def checked_bytes(value: object) -> bytes:
+    """Copies a buffer, which the caller may change later."""
+    if isinstance(value, str):
+        require(is_text(value), "the value has a lone surrogate, which UTF-8 cannot store; encode it yourself")
+        return value.encode()
+    if isinstance(value, bytes | bytearray | memoryview):
+        return bytes(value)
+    raise InvalidArgument(f"the value is {value!r:.80}; use bytes or str", "ARGUMENT_INVALID")
+
+
 def _encoded_value(value: bytes | str, bytes_max: int) -> str:
-    data = value.encode() if isinstance(value, str) else value
+    data = checked_bytes(value)
     require(len(data) <= bytes_max, f"the value has {len(data)} bytes; allowed: {bytes_max}", "VALUE_TOO_LARGE")
     return encode(data)
 
@@ -130,17 +172,15 @@ def job_request(
     finish_within: float,
 ) -> JobRequest:
     for field, text in (("schedule", schedule), ("zone", zone)):
-        short = isinstance(text, str) and len(text.encode()) <= _SCHEDULE_BYTES_MAX
+        short = is_text(text) and len(text.encode()) <= _SCHEDULE_BYTES_MAX
         require(short, f"{field} is {text!r:.80}; use a string of at most 1024 characters")
     require(type(attempts) is int and 1 <= attempts <= 100, f"attempts is {attempts!r}; allowed: 1 to 100")
     require(type(retries) is int and 0 <= retries <= 20, f"retries is {retries!r}; allowed: 0 to 20")
-    allowed = isinstance(finish_within, int | float) and 0 <= finish_within <= 86400
-    require(allowed, f"finish_within is {finish_within!r}; allowed: 0 to 86400 seconds")
+    require(is_seconds(finish_within, 86400), f"finish_within is {finish_within!r}; allowed: 0 to 86400 seconds")
     job: Message = {"name": checked_name(name), "schedule": schedule, "zone": zone, "attempts": attempts}
     for field, key, seconds in (("catch_up", "catchUp", catch_up), ("time_limit", "timeLimit", time_limit)):
         if seconds is not None:
-            allowed = isinstance(seconds, int | float) and 0 <= seconds <= _WAIT_SECONDS_MAX
-            require(allowed, f"{field} is {seconds!r}; use seconds, or None for the default")
+            require(is_seconds(seconds), f"{field} is {seconds!r}; use seconds, or None for the default")
             job[key] = f"{seconds:.3f}s"
     if retries:
         job["retries"] = retries

@@ -1,17 +1,23 @@
 """What a client and its groups share: the session of this process, and single calls to the sidecar."""
 
 import asyncio
-from collections.abc import Callable
+import inspect
+import sys
+from collections.abc import Callable, Coroutine
 from contextvars import Context, ContextVar
-from typing import TypeVar
+from functools import partial, wraps
+from typing import Any, TypeVar, cast
 from urllib.parse import quote
 
-from ._errors import ProcessBound, closed
+from ._arguments import checked_key
+from ._errors import ProcessBound, SynodError, closed
 from ._session import Session
 from ._sidecar import Message
-from ._waiting import now
+from ._waiting import Changes, now
 
 Result = TypeVar("Result")
+Async = Coroutine[Any, Any, Result]
+Method = TypeVar("Method", bound=Callable[..., Async[Any]])
 # When an async call began. The wait for a thread counts towards its timeout.
 _began: ContextVar[float] = ContextVar("synod_began")
 
@@ -19,6 +25,30 @@ _began: ContextVar[float] = ContextVar("synod_began")
 def call_began() -> float:
     """The time from which the timeout of the current call is counted."""
     return _began.get(now())
+
+
+def takes_arguments_at_once(method: Method) -> Method:
+    """For a `def` that returns a coroutine, and otherwise behaves like an `async def`.
+
+    An `async def` may start later, in a task. By then a buffer may have changed, and a warning cannot name the caller.
+    """
+
+    async def fail(error: SynodError) -> None:
+        raise error
+
+    @wraps(method)
+    def call(*args: object, **kwargs: object) -> Async[Any]:
+        try:
+            return method(*args, **kwargs)
+        except SynodError as error:
+            return fail(error)
+
+    # unittest.mock and frameworks look for these marks.
+    if sys.version_info >= (3, 12):
+        inspect.markcoroutinefunction(call)
+    else:
+        vars(call)["_is_coroutine"] = vars(asyncio.coroutines)["_is_coroutine"]
+    return cast(Method, call)
 
 
 class Calls(ProcessBound):
@@ -55,4 +85,41 @@ class Calls(ProcessBound):
         return await asyncio.wrap_future(self._session().executor().submit(lambda: context.run(call)))
 
     def _path(self, route: str, name: str) -> str:
-        return f"/v1/{route}/{quote(name, safe='')}?namespace={quote(self._namespace, safe='')}"
+        return f"/v1/{route}/{quote(checked_key(name), safe='')}?namespace={quote(self._namespace, safe='')}"
+
+
+class Caller:
+    """Lets one `async def` serve threads and asyncio. If it is `blocking`, its coroutines never suspend."""
+
+    def __init__(self, calls: Calls, blocking: bool) -> None:
+        self._calls, self.blocking = calls, blocking
+
+    async def session(self) -> Session:
+        """Returns when the wait for the agent of the pod is over, which does not count towards a timeout."""
+        session = self._calls._session()
+        if session.closed:
+            raise closed()
+        if self.blocking:
+            session.sidecar.startup.wait()
+        else:
+            await session.sidecar.startup.wait_async()
+        return session
+
+    async def call(self, method: str, request: Message, writes: bool = False, began: float = 0) -> Message:
+        call = partial(self._calls._call, method, request, writes, began)
+        return call() if self.blocking else await self._calls._in_thread(call)
+
+    async def wait(self, changes: Changes, seconds_left: Callable[[], float]) -> None:
+        if self.blocking:
+            changes.wait(seconds_left)
+        else:
+            await changes.wait_async(seconds_left)
+
+
+def run_blocking(coroutine: Async[Result]) -> Result:
+    """Runs a coroutine whose Caller is blocking."""
+    try:
+        coroutine.send(None)
+    except StopIteration as end:
+        return cast(Result, end.value)
+    raise AssertionError("a blocking call has suspended")

@@ -13,6 +13,8 @@ from ._arguments import (
     election_request,
     group_request,
     group_times,
+    is_seconds,
+    is_text,
     job_request,
     lock_request,
     lock_set_request,
@@ -28,9 +30,10 @@ from ._session import Session
 from ._sidecar import Sidecar
 from ._values import ValueCalls
 from ._watch import Leader, OnCurrent, follow, leaders, states, states_async, to_leader
+from ._writes import WriteCalls
 
 
-class Client(ValueCalls):
+class Client(ValueCalls, WriteCalls):
     """A client of one sidecar. Threads, greenlets, event loops and forked children can all use the same one.
 
     It connects at its first use. `endpoint`, `namespace`, `token_file` and `identity` default to the variables
@@ -48,8 +51,13 @@ class Client(ValueCalls):
         ttl: float = 10,
         timeout: float = 30,
     ) -> None:
-        require(1 <= ttl <= 3600, f"ttl is {ttl}; allowed: 1 to 3600 seconds")
-        require(0 < timeout <= 3600, f"timeout is {timeout}; allowed: more than 0, up to 3600 seconds")
+        require(is_seconds(ttl, 3600) and ttl >= 1, f"ttl is {ttl!r:.80}; allowed: 1 to 3600 seconds")
+        allowed = is_seconds(timeout, 3600) and timeout > 0
+        require(allowed, f"timeout is {timeout!r:.80}; allowed: more than 0, up to 3600 seconds")
+        for field, text in (("endpoint", endpoint), ("namespace", namespace), ("identity", identity)):
+            require(text is None or is_text(text), f"{field} is {text!r:.80}; use a string")
+        is_path = token_file is None or isinstance(token_file, str | os.PathLike)
+        require(is_path, f"token_file has the type {type(token_file).__name__}; use the path of a file")
         new_sidecar = partial(
             Sidecar,
             endpoint or os.environ.get("SYNOD_HTTP_ENDPOINT") or "127.0.0.1:7404",
@@ -186,7 +194,7 @@ class Client(ValueCalls):
 
     def leader(self, name: str) -> Leader | None:
         """Returns the leader of an election, or None if it has no candidate."""
-        return to_leader(self._call("ElectionService/GetLeader", {"name": name}).get("leader"))
+        return to_leader(self._call("ElectionService/GetLeader", {"name": checked_name(name)}).get("leader"))
 
     def observe(self, name: str, *, on_current: OnCurrent = None) -> Generator[Leader | None, None, None]:
         """Yields the leader of an election, or None: at once, and after each change, like `watch()`."""

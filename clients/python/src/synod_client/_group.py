@@ -7,6 +7,7 @@ import zlib
 from base64 import b64decode
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from functools import partial
+from numbers import Integral
 from typing import NamedTuple
 
 from ._arguments import SHARDS_MAX, require
@@ -40,6 +41,7 @@ class GroupView(NamedTuple):
 
     def owner(self, shard: int) -> Replica | None:
         """Returns the replica that holds a shard of the number that is in force, or None."""
+        require(isinstance(shard, Integral), f"the shard is {shard!r:.80}; use its number, or call owner_of(key)")
         return self.owners.get(shard)
 
     def owner_of(self, key: str | bytes) -> Replica | None:

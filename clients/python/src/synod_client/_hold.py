@@ -13,7 +13,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
 
 from ._claim import Block, Claim, entered
-from ._errors import InvalidArgument, LockLost, ProcessBound, SynodError, log
+from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary, log
 from ._waiting import now
 
 Self = TypeVar("Self", bound="Hold")
@@ -154,9 +154,10 @@ class Hold(ProcessBound):
         return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        maybe_applied = self._report_writes(error)
         self._claim.changes.wait(self._leave(error))
-        if error is None and self._claim.error:
-            raise self._claim.error
+        if error is None:
+            self._raise_loss(maybe_applied)
 
     async def __aenter__(self: Self) -> Self:
         await self._acquire_async(self._block(asyncio.current_task()))
@@ -178,17 +179,31 @@ class Hold(ProcessBound):
         if sys.version_info >= (3, 11) and task:
             for _ in self._cancellations:
                 only_ours = task.uncancel() == 0
+        maybe_applied = self._report_writes(error)
         until_freed = self._leave(error)
 
         async def finish() -> None:
             await self._claim.changes.wait_async(until_freed)
-            if self._claim.error and (error is None or (only_ours and isinstance(error, asyncio.CancelledError))):
-                raise self._claim.error
+            if error is None or (only_ours and isinstance(error, asyncio.CancelledError)):
+                self._raise_loss(maybe_applied)
 
         return finish()
 
     if not TYPE_CHECKING:
         __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
+
+    def _report_writes(self, error: BaseException | None) -> bool:
+        """Returns whether the block ends without knowing the outcome of a write, and lets its error say so."""
+        claim = self._claim
+        unknown = bool(claim.writes or claim.has_unanswered_write or (self._cancellations and claim.wrote_elsewhere))
+        if unknown and isinstance(error, SynodError):
+            error.maybe_applied = True
+        return unknown
+
+    def _raise_loss(self, maybe_applied: bool) -> None:
+        if loss := copy.copy(self._claim.error):  # the blocks of a candidate share theirs
+            loss.maybe_applied = maybe_applied
+            raise loss
 
     def _granted(self) -> Claim:
         if not self._claim.granted:
@@ -249,9 +264,13 @@ class Hold(ProcessBound):
 
     def _outcome(self: Self) -> Self:
         claim = self._claim
-        if claim.ended:  # a copy, because many waiters may have the same error
-            raise copy.copy(claim.error) or SynodError(f"{claim.name!r} was released while waiting.", "CANCELLED")
-        return self
+        if not claim.ended:
+            return self
+        # A copy, because many waiters may have the same error.
+        error = copy.copy(claim.error) or SynodError(f"{claim.name!r} was released while waiting.", "CANCELLED")
+        if claim.kind == "key" and claim.asked and not _is_refusal(error):
+            error.maybe_applied = True  # the put may have replaced a value
+        raise error
 
     def _withdraw(self, attempt: object) -> None:
         if self._attempts.get("first") is attempt:
@@ -311,6 +330,11 @@ def current_hold() -> Hold:
         if claim.running and isinstance(hold := claim.hold(), Hold):
             return hold
     raise LockLost("No lock is held here. Call current_hold() in a block or a locked function.", "LOCK_NOT_HELD")
+
+
+def _is_refusal(error: SynodError) -> bool:
+    ended_early = error.reason in ("CLIENT_CLOSED", "CANCELLED", "REPLACED", "DELETED")
+    return not (ended_early or is_temporary(error) or isinstance(error, LockLost | LockTimeout))
 
 
 def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:

@@ -23,6 +23,7 @@ from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_tempor
 from ._sidecar import CALLS_MAX, RETRY_SECONDS, Message, Sidecar
 from ._startup import PAUSE_SECONDS
 from ._stream import Stream
+from ._turns import Turns
 from ._waiting import Changes, now, start_thread
 
 # Further claims wait in the client, so that a crowd at one lock leaves space for other locks.
@@ -49,6 +50,7 @@ class Session:
         self.changes = Changes()
         self.successors: list[Session] = []  # the first one replaces this session in a forked child
         self.groups: dict[str, object] = {}  # it has at most one replica in each
+        self.turns = Turns()
         self._executor: ThreadPoolExecutor | None = None
         self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
         self._pid = os.getpid()

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from base64 import b64decode
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple
+from typing import Literal, NamedTuple, overload
 
-from ._arguments import checked_number, require, stored_value
+from ._arguments import checked_key, checked_number, require, stored_value
+from ._guards import ABSENT, deprecated, warn_at_caller
 from ._hold import Hold
 from ._sidecar import Message
 
@@ -90,12 +91,12 @@ class Condition:
     @staticmethod
     def exists(key: str) -> Condition:
         """Requires that the key exists."""
-        return Condition({"key": key, "exists": True})
+        return Condition({"key": checked_key(key), "exists": True})
 
     @staticmethod
     def missing(key: str) -> Condition:
         """Requires that the key does not exist."""
-        return Condition({"key": key, "exists": False})
+        return Condition({"key": checked_key(key), "exists": False})
 
 
 @dataclass(frozen=True)
@@ -104,11 +105,21 @@ class Operation:
 
     _message: Message = field(repr=False)  # it may have the secret key of a session
 
+    @overload
     @staticmethod
-    def put(key: str, value: bytes | str, *, bound_to: Hold | None = None) -> Operation:
+    def put(key: str, value: bytes | str, *, bound_to: Hold = ...) -> Operation: ...
+    @overload
+    @staticmethod
+    @deprecated("With None, the key is not bound. Pass a hold, or leave bound_to out.")
+    def put(key: str, value: bytes | str, *, bound_to: Hold | None) -> Operation: ...
+    @staticmethod
+    def put(key: str, value: bytes | str, *, bound_to: Hold | None = ABSENT) -> Operation:
         """Sets a value. With `bound_to`, the key is deleted when the session of that hold ends."""
-        put = {"key": key, "value": stored_value(value)}
-        if bound_to:
+        put = {"key": checked_key(key), "value": stored_value(value)}
+        if bound_to is None:
+            warn_at_caller("bound_to is None, so the key outlasts the session. Pass a hold, or leave the option out.")
+        elif bound_to is not ABSENT:
+            require(isinstance(bound_to, Hold), f"bound_to is {bound_to!r:.80}; use a hold")
             bound_to.ensure_held()
             session_key = (bound_to._claim.whole or bound_to._claim).session_key
             require(session_key != 0, "The sidecar is too old for bound_to. Upgrade it.", "UNIMPLEMENTED")
@@ -118,34 +129,29 @@ class Operation:
     @staticmethod
     def delete(key: str) -> Operation:
         """Deletes a key."""
-        return Operation({"delete": {"range": {"key": _text(key)}}})
+        return Operation({"delete": {"range": {"key": checked_key(key)}}})
 
     @staticmethod
     def delete_prefix(prefix: str) -> Operation:
         """Deletes all keys with a prefix."""
-        return Operation({"delete": {"range": {"prefix": _text(prefix)}}})
+        return Operation({"delete": {"range": {"prefix": checked_key(prefix)}}})
 
     @staticmethod
     def get(key: str) -> Operation:
         """Reads a key."""
-        return Operation({"read": {"range": {"key": _text(key)}}})
+        return Operation({"read": {"range": {"key": checked_key(key)}}})
 
     @staticmethod
     def list(prefix: str, *, limit: int = 0) -> Operation:
         """Reads at most `limit` keys with a prefix. All reads of a transaction return about 1 MiB together."""
         limit = checked_number("limit", limit, 2**31 - 1)
-        return Operation({"read": {"range": {"prefix": _text(prefix)}, "limit": limit}})
-
-
-def _text(name: str) -> str:
-    """None would leave the range out, which then means all keys."""
-    require(isinstance(name, str), f"the key or prefix is {name!r:.80}; use a string", "NAME_INVALID")
-    return name
+        return Operation({"read": {"range": {"prefix": checked_key(prefix)}, "limit": limit}})
 
 
 def _compare(key: str, relation: Relation, **given: object) -> Condition:
-    require(relation in _RELATIONS, f"the relation is {relation!r:.80}; allowed: ==, !=, < and >")
-    return Condition({"key": key, "relation": _RELATIONS[relation], **given})
+    known = isinstance(relation, str) and relation in _RELATIONS
+    require(known, f"the relation is {relation!r:.80}; allowed: ==, !=, < and >")
+    return Condition({"key": checked_key(key), "relation": _RELATIONS[relation], **given})
 
 
 def to_entry(stored: Message) -> Entry:

@@ -10,7 +10,7 @@ from contextlib import closing
 from itertools import islice
 from typing import NamedTuple, TypeVar
 
-from ._arguments import require
+from ._arguments import require_function
 from ._errors import SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
 from ._sidecar import RETRY_SECONDS, Message
@@ -117,7 +117,8 @@ class _Currency:
     """Reports each change of whether the program has a current state."""
 
     def __init__(self, on_current: OnCurrent) -> None:
-        require(on_current is None or callable(on_current), f"on_current is {on_current!r}; use a function")
+        if on_current is not None:
+            require_function("on_current", on_current)
         self._on_current, self._current = on_current, False
 
     def handled(self, step: list[State] | None) -> None:

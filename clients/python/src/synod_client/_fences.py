@@ -1,0 +1,102 @@
+"""What ties a write to holds: its fences, and the blocks that must know whether it may have happened."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterable
+from typing import Any
+
+from ._arguments import checked_list, checked_name, checked_number, require
+from ._candidate import Candidate
+from ._claim import entered
+from ._errors import LockLost, SynodError
+from ._guards import ABSENT, warn_at_caller
+from ._hold import Fence, Hold, LockSet
+from ._sidecar import Message
+
+WhileHeld = Hold | Fence | Candidate | Iterable[Hold | Fence | Candidate]
+_ADVICE = "a hold, a candidate, a Fence, or a list of them"
+
+
+class Fences:
+    """The argument `while_held`. A candidate stands for the leadership that it has now."""
+
+    def __init__(self, while_held: object = ABSENT, may_be_empty: bool = False) -> None:
+        if while_held is ABSENT or while_held is None:
+            given: list[object] = []
+        elif isinstance(while_held, Hold | Candidate) or _is_fence(while_held):
+            given = [while_held]
+        else:
+            given = checked_list("while_held", while_held, _ADVICE)
+        if not given and while_held is not ABSENT:
+            text = "while_held is empty, so the write has no fence. Pass the candidate itself instead of candidate.hold, or a hold, or leave the option out."  # noqa: E501
+            require(may_be_empty, text)
+            warn_at_caller(text)
+        self.each = [_resolved(each) for each in given]
+
+    def message(self) -> Message:
+        """Raises LockLost if one of the holds is known to be lost."""
+        fences: list[Fence] = []
+        for each in self.each:
+            if isinstance(each, Hold):
+                each.ensure_held()
+                fences += each.fences if isinstance(each, LockSet) else [each.fence]
+            else:
+                fences.append(each)
+        fields = [
+            {"kind": f"CLAIM_KIND_{each.kind.upper()}", "name": each.name, "fencingToken": each.token}
+            for each in fences
+        ]
+        return {"fences": fields} if fields else {}
+
+
+class Write:
+    """Surrounds a call that writes. Its blocks are those that the caller runs in, and those of its fences."""
+
+    def __init__(self, fences: Fences) -> None:
+        fenced = (block for each in fences.each if isinstance(each, Hold) for block in each._claim.blocks())
+        self._blocks = {*entered.get(), *fenced}
+        self.sent = False  # a request may be on its way, and was not refused
+
+    def __enter__(self) -> Write:
+        for claim in self._blocks:
+            claim.writes.add(self)
+        return self
+
+    def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        for claim in self._blocks:
+            if self.sent and error is None:
+                if claim.block and claim.block.task and claim.block.task is not _current_task():
+                    claim.wrote_elsewhere = True
+            elif self.sent and (not isinstance(error, SynodError) or error.maybe_applied):
+                claim.has_unanswered_write = True
+            claim.writes.discard(self)
+
+
+def _current_task() -> object:
+    try:
+        return asyncio.current_task()
+    except RuntimeError:  # this thread has no event loop
+        return None
+
+
+def _is_fence(given: object) -> bool:
+    """JSON turns a Fence into a list."""
+    return isinstance(given, Fence) or (
+        isinstance(given, list | tuple) and len(given) == len(Fence._fields) and isinstance(given[0], str)
+    )
+
+
+def _resolved(given: Any) -> Hold | Fence:
+    if isinstance(given, Hold):
+        return given
+    if isinstance(given, Candidate):
+        if hold := given.hold:
+            return hold
+        name = given._campaign.hold._claim.name
+        raise LockLost(f"This candidate does not lead {name!r}, so nothing was written.", "NOT_LEADER")
+    require(_is_fence(given), f"while_held contains {given!r:.80}; use {_ADVICE}")
+    name, token, kind = given
+    known = isinstance(kind, str) and kind.lower() in ("lock", "election")
+    require(known, f"the kind of the fence is {kind!r:.80}; allowed: lock and election")
+    return Fence(checked_name(name), checked_number("the token of the fence", token), kind)
