@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Followed;
+import dev.synod.group.ReplicaDetails.Health;
+import dev.synod.group.ReplicaDetails.Obstacle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.BitSet;
@@ -12,10 +16,13 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** During an upgrade, the replicas of one group have agents of two releases, which read the same records. */
 final class ReleasedReplicasTest {
     private static final String FIRST_WITH_GROUPS = "4c9633d1";
+    private static final String FIRST_WITH_DETAILS = "355fc7c7";
 
     /** Each line is a record in hexadecimal digits. */
     private static List<String> lines(String commit) throws IOException {
@@ -54,8 +61,29 @@ final class ReleasedReplicasTest {
     }
 
     @Test
-    void aRecordIsWrittenWithTheSameBytesAndAtMostFurtherFields() throws IOException {
-        assertThat(lines(FIRST_WITH_GROUPS)).hasSize(4).allSatisfy(
+    void aReplicaKeepsItsDetails() throws IOException {
+        assertThat(lines(FIRST_WITH_DETAILS)).map(line -> Objects.requireNonNull(decode(line).details()))
+                .extracting(ReplicaDetails::seesDetails, ReplicaDetails::standing, ReplicaDetails::health,
+                        ReplicaDetails::obstacle, ReplicaDetails::followed)
+                .containsExactly(tuple(false, Standing.READY, Health.WORKING, Obstacle.NONE, Followed.NONE),
+                        tuple(true, Standing.NOT_READY, Health.PROVEN, Obstacle.NOT_ASKING,
+                                new Followed(24, 3)),
+                        tuple(true, Standing.ON_TRIAL, Health.FAILING, Obstacle.NO_MEMORY, Followed.NONE),
+                        tuple(true, Standing.COPY, Health.WORKING, Obstacle.NO_WATCH, Followed.NONE));
+    }
+
+    @Test
+    void aReplicaKeepsItsLentAndSuspectShardsAndTheIdentitiesForWhichItWaits() throws IOException {
+        assertThat(Objects.requireNonNull(decode(lines(FIRST_WITH_DETAILS).get(2)).details()))
+                .extracting(ReplicaDetails::limit, it -> shards(it.lent()), it -> shards(it.suspects()),
+                        ReplicaDetails::crashes, ReplicaDetails::returnSeconds, ReplicaDetails::absent)
+                .containsExactly(7, List.of(5, 23), List.of(1, 9), 4, 3_600, List.of(-5, 77));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS})
+    void aRecordIsWrittenWithTheSameBytesAndAtMostFurtherFields(String commit) throws IOException {
+        assertThat(lines(commit)).hasSize(4).allSatisfy(
                 line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).startsWith(line));
     }
 }
