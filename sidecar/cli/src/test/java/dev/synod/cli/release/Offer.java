@@ -19,15 +19,6 @@ final class Offer {
     private static final String ONLY = "only ";
     private static final Pattern BOUND =
             Pattern.compile("(.*\\b(minimum|maximum|min[A-Z]\\w+|max[A-Z]\\w+)) (-?[0-9.]+)");
-    /** Two forms of one condition in the rules of the CRD. The second costs the API server less. */
-    private static final String CONTAINERS_BEFORE = """
-            (self.template.spec.containers.exists(t, 'container:' + t.name == c) \
-            || has(self.template.spec.initContainers) \
-            && self.template.spec.initContainers.exists(t, 'container:' + t.name == c))""";
-    private static final String CONTAINERS_NOW = """
-            [c.substring(10, size(c))].exists(n, self.template.spec.containers.exists(t, t.name in [n]) \
-            || has(self.template.spec.initContainers) \
-            && self.template.spec.initContainers.exists(t, t.name in [n]))""";
 
     private final TreeMap<String, TreeSet<String>> facts = new TreeMap<>();
 
@@ -85,8 +76,7 @@ final class Offer {
         Matcher before = BOUND.matcher(old);
         Matcher after = BOUND.matcher(now);
         if (!before.matches() || !after.matches() || !before.group(1).equals(after.group(1))) {
-            return old.equals(now) || old.replace(CONTAINERS_BEFORE, CONTAINERS_NOW).equals(now)
-                    || (now.startsWith(old + " || ") && !now.contains("?"));
+            return old.equals(now) || (now.startsWith(old + " || ") && !now.contains("?"));
         }
         int order = Double.compare(Double.parseDouble(after.group(3)), Double.parseDouble(before.group(3)));
         return after.group(2).startsWith("min") ? order <= 0 : order >= 0;

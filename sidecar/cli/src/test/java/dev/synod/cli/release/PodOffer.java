@@ -64,17 +64,8 @@ final class PodOffer {
         offer.has("pod label " + AgentPod.INJECT, "asks for an agent");
         offer.has("pod label " + LeaderInjection.LEADER, "marks the leader");
         offer.has("pod annotation " + LeaderInjection.HANDOVER, "asks for a handover");
-        Map<?, ?> pod = map(load(POD));
-        AgentPod.in(pod).orElseThrow().inject(AGENT);
-        pods("pod with an agent", pod);
-        metadata(pod, "annotations").forEach((name, value) -> {
-            if (differsWithout(String.valueOf(name), pod)) {
-                // One fact for each setting of a job, so that a new setting changes none.
-                for (String part : String.valueOf(value).split(" (?=[a-z-]+=)", -1)) {
-                    offer.has("pod annotation " + name, "has an effect with " + part);
-                }
-            }
-        });
+        annotations(POD);
+        annotations(POD.replace("wait: none", "wait: readiness"));
         // The tests of the operator compare these files with the objects that it creates.
         for (String name : List.of("dedicated", "backup", "recovery")) {
             Path file = tree.resolve("operator/src/test/resources/golden/" + name + ".yaml");
@@ -82,8 +73,22 @@ final class PodOffer {
         }
     }
 
-    private static boolean differsWithout(String annotation, Map<?, ?> injected) {
-        Map<?, ?> pod = map(load(POD));
+    private void annotations(String manifest) throws InjectionException {
+        Map<?, ?> pod = map(load(manifest));
+        AgentPod.in(pod).orElseThrow().inject(AGENT);
+        pods("pod with an agent", pod);
+        metadata(pod, "annotations").forEach((name, value) -> {
+            if (differsWithout(String.valueOf(name), manifest, pod)) {
+                // One fact for each setting of a job, so that a new setting changes none.
+                for (String part : String.valueOf(value).split(" (?=[a-z-]+=)", -1)) {
+                    offer.has("pod annotation " + name, "has an effect with " + part);
+                }
+            }
+        });
+    }
+
+    private static boolean differsWithout(String annotation, String manifest, Map<?, ?> injected) {
+        Map<?, ?> pod = map(load(manifest));
         metadata(pod, "annotations").remove(annotation);
         try {
             AgentPod.in(pod).orElseThrow().inject(AGENT);

@@ -1,27 +1,24 @@
 package dev.synod.cli.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.repository.Repository;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** Programs, scripts and files that were written for a release work with this build. */
 final class ReleasedOfferTest {
-    static final List<String> RELEASES = List.of("a1d1031", "54ddacb3", "ac45f682", "9220f511", "53940700",
-            "7e443b3d", "e93c0fa3", "4c9633d1");
     private static final String MISSED =
-            "this breaks users of %s; keep the old form, or see"
-                    + " docs/internals/storage.md#what-earlier-releases-wrote";
+            "this breaks users; keep the old form, or see docs/internals/storage.md#what-earlier-releases-wrote";
     private static final Path TREE = Repository.root();
 
     private static Offer released(String file) throws IOException {
@@ -31,20 +28,24 @@ final class ReleasedOfferTest {
         }
     }
 
-    @ParameterizedTest
-    @FieldSource("RELEASES")
-    void methodsCommandsFieldsAndFlagsOfAReleaseStillExist(String commit) throws Exception {
-        assertThat(released(commit + "/programs.txt").missingIn(WriteOffer.programs(TREE)))
-                .as(MISSED, commit).isEmpty();
+    @Test
+    void releasedMethodsCommandsFieldsAndFlagsStillExist() throws Exception {
+        assertThat(released("programs.txt").missingIn(WriteOffer.programs(TREE))).as(MISSED).isEmpty();
     }
 
     @Tag("whole")
     @Test
-    void routesMetricsAndOutputOfEachReleaseStillExist(@TempDir Path folder) throws Exception {
-        Offer answers = WriteOffer.answers(folder);
-        for (String commit : RELEASES) {
-            assertThat(released(commit + "/answers.txt").missingIn(answers)).as(MISSED, commit).isEmpty();
-        }
+    void releasedRoutesMetricsAndOutputStillExist(@TempDir Path folder) throws Exception {
+        assertThat(released("answers.txt").missingIn(WriteOffer.answers(folder))).as(MISSED).isEmpty();
+    }
+
+    @Test
+    void aReleaseIsRecordedOnlyIfItKeepsAllThatTheRecordHas(@TempDir Path folder) throws IOException {
+        Path record = Files.write(folder.resolve("record"), List.of("a | only minimum 3", "a | x"));
+        WriteOffer.add(Offer.of(List.of("a | only minimum 2", "a | x", "b | y")), record);
+        assertThatThrownBy(() -> WriteOffer.add(Offer.of(List.of("a | only minimum 3", "a | x")), record))
+                .hasMessageContainingAll("a is now restricted: only minimum 3", "b is gone");
+        assertThat(Files.readAllLines(record)).containsExactly("a | only minimum 2", "a | x", "b | y");
     }
 
     @Test

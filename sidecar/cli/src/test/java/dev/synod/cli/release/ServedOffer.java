@@ -66,10 +66,12 @@ final class ServedOffer implements AutoCloseable {
         http("POST", "/v1/SessionService/CreateSession", "{\"ttl\":\"30s\",\"identity\":\"a\"}");
         http("POST", "/v1/LockService/AcquireLock", "{\"nonsense\":1}");
         firstLine("/v1/watch/old/");
+        firstLine("/v1/changes/old/");
         probes("/v1/elections/old/election/is-leader");
         probes("/healthz/live");
         probes("/healthz/started");
         probes("/healthz/ready");
+        probes("/healthz/work");
         for (Node node : nodes) {
             metrics(ask("GET", node.ports().ofProbes(), "/metrics", "").body());
         }
