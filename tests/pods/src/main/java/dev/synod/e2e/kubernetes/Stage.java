@@ -70,7 +70,7 @@ public final class Stage implements AutoCloseable {
     /**
      * The image of the sidecar of a release; empty if there is none.
      *
-     * @param release {@code previous}, or one of {@code first} to {@code seventh}
+     * @param release {@code previous}, or one of {@code first} to {@code eighth}
      */
     public static String releasedSidecarImage(String release) {
         return System.getProperty("synod.e2e." + release, "");

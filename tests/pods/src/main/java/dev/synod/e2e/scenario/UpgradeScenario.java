@@ -23,8 +23,10 @@ import org.junit.jupiter.api.Test;
 @Tag(Scenario.LONG)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The level of release 0.8.0. */
+    /** The level of release 0.9.0. */
     private static final int PREVIOUS_LEVEL = 6;
+    /** The level of release 0.8.0. */
+    private static final int EIGHTH_LEVEL = 6;
     /** The level of release 0.7.0. */
     private static final int SEVENTH_LEVEL = 5;
     /** The level of release 0.6.0. */
@@ -54,6 +56,11 @@ final class UpgradeScenario extends Scenario {
         } finally {
             stage().client().apps().deployments().inNamespace(stage().namespace()).delete();
         }
+    }
+
+    @Test
+    void aClusterIsUpgradedFromTheEighthReleaseAndReturnsToIt() {
+        upgradeAndReturn("eighth", EIGHTH_LEVEL);
     }
 
     @Test
