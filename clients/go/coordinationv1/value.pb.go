@@ -173,7 +173,8 @@ func (x *KeyValue) GetBoundSessionId() int64 {
 	return 0
 }
 
-// Keys of one namespace, in the order of their bytes.
+// Keys of one namespace, in the order of their bytes. A range has the records of groups and jobs only if its key,
+// prefix or lower bound begins with "_synod-".
 type KeyRange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unset for every key of the namespace.

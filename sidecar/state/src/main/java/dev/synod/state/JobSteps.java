@@ -7,7 +7,8 @@ import java.util.List;
 /** Recognizes the commands of jobs. It is not part of applying a command, so releases may differ in it. */
 final class JobSteps {
     /** In a namespace, the record of a job has this prefix before the name of its lock. */
-    private static final String PREFIX = "/_synod-job/";
+    static final String RECORDS = "_synod-job/";
+    private static final String PREFIX = "/" + RECORDS;
     /** In the records of all releases, the line of a run that has not ended begins like this. */
     private static final byte[] RUNNING = {'\n', 'R', 'U', 'N', 'N', 'I', 'N', 'G', '\t'};
     /** A job needs only the replica that runs it, and a successor. */

@@ -212,7 +212,7 @@ final class Values {
         return bytes;
     }
 
-    private static long bytesOf(KeyValue value) {
+    static long bytesOf(KeyValue value) {
         return (long) KEY_VALUE_BYTES + value.key().length() + value.value().length();
     }
 

@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.OperationResult;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Compare;
 import dev.synod.state.KeyRange;
+import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
@@ -70,24 +71,60 @@ final class Transactions {
         };
     }
 
-    List<Operation> operations(String field, List<dev.synod.coordination.v1.Operation> operations) {
+    /**
+     * One list of operations of a transaction.
+     *
+     * @param requested for each operation of the client, one for each part of its {@link KeySelection}
+     */
+    record Branch(List<List<? extends Operation>> requested) {
+        List<Operation> operations() {
+            List<Operation> all = new ArrayList<>(requested.size());
+            requested.forEach(all::addAll);
+            return all;
+        }
+
+        /** One outcome for each operation of the client, from those of {@link #operations}. */
+        List<Outcome> joined(List<Outcome> outcomes) {
+            List<Outcome> joined = new ArrayList<>(requested.size());
+            int next = 0;
+            for (List<? extends Operation> parts : requested) {
+                List<Outcome> own = outcomes.subList(next, next + parts.size());
+                next += parts.size();
+                joined.add(switch (parts.getFirst()) {
+                    case Operation.Put put -> own.getFirst();
+                    case Operation.Delete delete -> new Outcome.Deleted(deleted(own));
+                    case Operation.Range read -> KeySelection
+                            .join(own.stream().map(Outcome.Found.class::cast).toList(), read.limit());
+                });
+            }
+            return joined;
+        }
+    }
+
+    /** The number of keys that these operations have deleted. */
+    static int deleted(List<Outcome> outcomes) {
+        return outcomes.stream().mapToInt(each -> each instanceof Outcome.Deleted(int count) ? count : 0)
+                .sum();
+    }
+
+    Branch branch(String field, List<dev.synod.coordination.v1.Operation> operations) {
         fields.atMost(field, operations.size());
-        List<Operation> all = new ArrayList<>();
+        List<List<? extends Operation>> all = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
             all.add(operation(field + "[" + i + "]", operations.get(i)));
         }
-        return all;
+        return new Branch(all);
     }
 
-    private Operation operation(String field, dev.synod.coordination.v1.Operation operation) {
+    private List<? extends Operation> operation(String field, dev.synod.coordination.v1.Operation operation) {
         return switch (operation.getOperationCase()) {
-            case PUT -> put(field + ".put", operation.getPut());
-            case DELETE -> new Operation.Delete(fields.rangeSet(
-                    namespace, field + ".delete.range", operation.getDelete().getRange()));
+            case PUT -> List.of(put(field + ".put", operation.getPut()));
+            case DELETE -> KeySelection.of(fields.rangeSet(
+                    namespace, field + ".delete.range", operation.getDelete().getRange())).deletions();
             case READ -> read(field + ".read", operation.getRead());
             case OPERATION_NOT_SET -> {
                 fields.invalid(field, "has no operation; set one of put, delete and read");
-                yield new Operation.Range(KeyRange.ALL, 1, true);
+                yield List.of(new Operation.Range(KeyRange.ALL, 1, true));
             }
         };
     }
@@ -99,10 +136,10 @@ final class Transactions {
                 fields.own(field + ".bound_session_id", put.getBoundSessionId()));
     }
 
-    private Operation read(String field, dev.synod.coordination.v1.Operation.Read read) {
+    private List<Operation.Range> read(String field, dev.synod.coordination.v1.Operation.Read read) {
         KeyRange range = fields.range(namespace, field + ".range", read.getRange());
         int limit = (int) fields.natural(field + ".limit", read.getLimit());
-        return new Operation.Range(range, limit, read.getKeysOnly());
+        return KeySelection.of(range).reads(limit, read.getKeysOnly());
     }
 
     static OperationResult result(Namespace namespace, Outcome outcome, SessionKeyFilter keyFilter) {

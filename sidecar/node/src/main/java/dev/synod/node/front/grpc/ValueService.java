@@ -28,6 +28,7 @@ import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Fence;
 import dev.synod.state.KeyRange;
+import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
@@ -93,11 +94,18 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             KeyRange rest = fields.rest(range, page);
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
-            var wanted = new Operation.Range(rest, size, request.getKeysOnly());
+            var reads = KeySelection.of(range).from(rest.from()).reads(size, request.getKeysOnly());
             long revision = page == null ? asked : page.revision();
             return calls.read(fields, consistency, state -> values(
-                    namespace, ranged(state, wanted, revision), listed, fields.keyFilter()));
+                    namespace, joined(state, reads, revision), listed, fields.keyFilter()));
         });
+    }
+
+    private static Reply.Ranged joined(StateMachine state, List<Operation.Range> reads, long revision) {
+        List<Reply.Ranged> parts = reads.stream().map(read -> ranged(state, read, revision)).toList();
+        return new Reply.Ranged(parts.getFirst().revision(),
+                KeySelection.join(parts.stream().map(Reply.Ranged::found).toList(),
+                        reads.getFirst().limit()));
     }
 
     private static ListValuesResponse values(Namespace namespace, Reply.Ranged ranged, String listed,
@@ -154,7 +162,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 checkAt(committed, request.getKey(), at);
                 return DeleteValueResponse.newBuilder()
-                        .setDeleted(deleted(committed) > 0)
+                        .setDeleted(Transactions.deleted(committed.outcomes()) > 0)
                         .setRevision(committed.revision())
                         .build();
             });
@@ -180,10 +188,6 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         }
     }
 
-    private static int deleted(Reply.Committed committed) {
-        return committed.outcomes().getFirst() instanceof Outcome.Deleted deleted ? deleted.count() : 0;
-    }
-
     @Override
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
         calls.answer(out, fields -> {
@@ -191,12 +195,12 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             KeyRange range = fields.rangeSet(namespace, "range", request.getRange());
             List<Fence> fences = fields.fences(namespace, request.getFencesList());
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
-            var command = new Command.Commit(
-                    of, List.of(), List.of(new Operation.Delete(range)), List.of(), fences);
+            var command =
+                    new Command.Commit(of, List.of(), KeySelection.of(range).deletions(), List.of(), fences);
             return calls.submit(fields.checked(command), replied -> {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 return DeleteRangeResponse.newBuilder()
-                        .setDeleted(deleted(committed))
+                        .setDeleted(Transactions.deleted(committed.outcomes()))
                         .setRevision(committed.revision())
                         .build();
             });
@@ -212,17 +216,17 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         Namespace namespace = fields.namespace(request.getNamespace());
         var transactions = new Transactions(fields, namespace);
         List<Compare> compares = transactions.compares(request.getComparesList());
-        List<Operation> success = transactions.operations("success", request.getSuccessList());
-        List<Operation> failure = transactions.operations("failure", request.getFailureList());
+        Transactions.Branch success = transactions.branch("success", request.getSuccessList());
+        Transactions.Branch failure = transactions.branch("failure", request.getFailureList());
         List<Fence> fences = fields.fences(namespace, request.getFencesList());
         Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
-        var command = new Command.Commit(of, compares, success, failure, fences);
+        var command = new Command.Commit(of, compares, success.operations(), failure.operations(), fences);
         return calls.submit(fields.checked(command), replied -> {
             Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
             var response = CommitResponse.newBuilder()
                     .setSucceeded(committed.succeeded())
                     .setRevision(committed.revision());
-            for (Outcome outcome : committed.outcomes()) {
+            for (Outcome outcome : (committed.succeeded() ? success : failure).joined(committed.outcomes())) {
                 response.addResults(Transactions.result(namespace, outcome, fields.keyFilter()));
             }
             return response.build();
@@ -251,13 +255,20 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             long from = fields.natural("start_revision", request.getStartRevision());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
-            return new Watch.Plan<>(new WatchTarget.Values(range, from), new ValueWords(namespace),
-                    fields, bookmarks);
+            return new Watch.Plan<>(new WatchTarget.Values(range, from),
+                    new ValueWords(namespace, KeySelection.hasRecords(range)), fields, bookmarks);
         });
     }
 
     /** The messages of a watch of values. */
-    private record ValueWords(Namespace namespace) implements Watch.Words<WatchValuesResponse> {
+    private record ValueWords(Namespace namespace, boolean hasRecords)
+            implements Watch.Words<WatchValuesResponse> {
+        @Override
+        public boolean shows(StateEvent event) {
+            return event instanceof StateEvent.OfValue change
+                    && (hasRecords || !KeySelection.isRecord(change.key()));
+        }
+
         @Override
         public WatchValuesResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             var created = WatchValuesResponse.Created.newBuilder().setClusterId(state.clusterId().toString());
@@ -269,7 +280,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                 SessionKeyFilter keyFilter) {
             var changes = WatchValuesResponse.Changes.newBuilder();
             for (StateEvent event : events) {
-                if (event instanceof StateEvent.OfValue of) {
+                if (event instanceof StateEvent.OfValue of && shows(of)) {
                     changes.addEvents(Views.valueEvent(namespace, of, keyFilter));
                 }
             }

@@ -30,6 +30,11 @@ final class Watch<T extends MessageLite> {
             return started(state, revision, keyFilter);
         }
 
+        /** Whether the client gets this event. A message without such an event is left out. */
+        default boolean shows(StateEvent event) {
+            return true;
+        }
+
         /** A message with changes. */
         T changes(StateMachine state, long revision, Iterable<StateEvent> events, SessionKeyFilter keyFilter);
 
@@ -93,6 +98,10 @@ final class Watch<T extends MessageLite> {
     }
 
     private void hear(StateMachine state, WatchNotice notice) {
+        if (notice instanceof WatchNotice.Changes changes
+                && changes.events().stream().noneMatch(words::shows)) {
+            return;
+        }
         if (notice instanceof WatchNotice.Bookmark bookmark) {
             if (!isDue(bookmark)) {
                 return;

@@ -1,0 +1,93 @@
+package dev.synod.state;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The keys that a client means by a range in its namespace. The records of groups and jobs are values too,
+ * but a call for all keys must not show or delete them. So a range has them only if it begins with
+ * {@code _synod-}. Commands contain only the resulting ranges, so releases may differ in this rule.
+ *
+ * @param parts the ranges in their order; at least one
+ */
+public record KeySelection(List<KeyRange> parts) {
+    private static final String NAMES_RECORDS = "_synod-";
+    /** In the order of their bytes. */
+    private static final List<String> RECORDS = List.of(GroupNames.PREFIX, JobSteps.RECORDS);
+
+    /** Selects the keys of a range whose bounds include the namespace. */
+    public static KeySelection of(KeyRange range) {
+        if (hasRecords(range)) {
+            return new KeySelection(List.of(range));
+        }
+        String namespace = range.from().substring(0, range.from().indexOf('/') + 1);
+        List<KeyRange> parts = new ArrayList<>(1);
+        KeyRange rest = range;
+        for (String prefix : RECORDS) {
+            KeyRange records = KeyRange.prefix(namespace + prefix);
+            if (rest.contains(records.from())) {
+                parts.add(new KeyRange(rest.from(), records.from()));
+                rest = new KeyRange(records.end(), rest.end());
+            }
+        }
+        if (parts.isEmpty() || !rest.isEmpty()) {
+            parts.add(rest);
+        }
+        return new KeySelection(List.copyOf(parts));
+    }
+
+    /** Whether the client asks for records with this range. */
+    public static boolean hasRecords(KeyRange range) {
+        return range.from().startsWith(NAMES_RECORDS, range.from().indexOf('/') + 1);
+    }
+
+    /** Whether a key, with its namespace, is among the records. */
+    public static boolean isRecord(String key) {
+        int start = key.indexOf('/') + 1;
+        for (String prefix : RECORDS) {
+            if (key.startsWith(prefix, start)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The selected keys from {@code first} on, for the next page. */
+    public KeySelection from(String first) {
+        return new KeySelection(parts.stream()
+                .map(part -> part.from().compareTo(first) < 0 ? new KeyRange(first, part.end()) : part)
+                .toList());
+    }
+
+    /** One operation for each part. */
+    public List<Operation> deletions() {
+        return parts.stream().<Operation>map(Operation.Delete::new).toList();
+    }
+
+    /** One operation for each part. */
+    public List<Operation.Range> reads(int limit, boolean keysOnly) {
+        return parts.stream().map(part -> new Operation.Range(part, limit, keysOnly)).toList();
+    }
+
+    /** The result of one read, from the results of its {@link #reads}. */
+    public static Outcome.Found join(List<Outcome.Found> results, int limit) {
+        if (results.size() == 1) {
+            return results.getFirst();
+        }
+        List<KeyValue> values = new ArrayList<>();
+        int count = 0;
+        long bytes = 0;
+        for (Outcome.Found result : results) {
+            for (KeyValue value : result.values()) {
+                bytes += Values.bytesOf(value);
+                boolean hasGap = values.size() < count;
+                if (hasGap || limit != 0 && values.size() == limit || bytes > Limits.RANGE_BYTES_MAX) {
+                    break;
+                }
+                values.add(value);
+            }
+            count += result.count();
+        }
+        return new Outcome.Found(List.copyOf(values), count, values.size() < count);
+    }
+}
