@@ -180,7 +180,7 @@ const (
 	// FAILED_PRECONDITION: the states of the members differ and no quorum agrees; nothing is written until an
 	// administrator has repaired the cluster.
 	ErrorReason_ERROR_REASON_STATE_DIVERGED ErrorReason = 7
-	// RESOURCE_EXHAUSTED: this connection has as many sessions (32), watches, campaigns and observations (256) or
+	// RESOURCE_EXHAUSTED: this connection has as many sessions (32), watches or campaigns of one method (256) or
 	// calls that wait for locks (4,096) open as are allowed (current: the bound); close some, or open another
 	// connection. Or there are as many connections with calls as are allowed: use one for all calls.
 	ErrorReason_ERROR_REASON_CONNECTION_LIMIT ErrorReason = 8

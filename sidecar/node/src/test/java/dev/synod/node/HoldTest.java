@@ -19,6 +19,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.node.front.grpc.Received;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.settings.Setting;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -388,6 +389,30 @@ final class HoldTest {
         greedy.send("{'close':{}}");
         assertThat(greedy.hasEnded()).isTrue();
         assertThat(fill(other)).isEqualTo(fitting);
+    }
+
+    @Test
+    void holdsOfOneKindLeaveRoomForTheOtherKinds() throws Exception {
+        HoldLines client = connect().open("web");
+        int id = fill(client) + 1;
+
+        for (String other : List.of("'election':'e'", "'key':'k'", "'group':{'name':'g'}")) {
+            client.hold(++id, other + ",'bearerToken':'" + id + "t".repeat(16_000) + "'");
+            client.granted(id);
+        }
+    }
+
+    @Test
+    void boundKeysLeaveRoomForACandidate() throws Exception {
+        HoldLines client = connect().open("web");
+        int id = 0;
+        while (id <= CallLimits.DEFAULT.watchesMax()) {
+            client.hold(++id, "'key':'k" + id + "'");
+            client.granted(id);
+        }
+
+        client.hold(++id, "'election':'e'");
+        client.granted(id);
     }
 
     @Test

@@ -42,7 +42,7 @@ final class LimitsDocumentTest {
         List<String> lines = (ofApplications + budgets).lines().toList();
         Map.of(
                 "sessions over one connection", count(limits.sessionsMax()),
-                "watches, campaigns and observations over one", count(limits.watchesMax()),
+                "watches of each kind over one", count(limits.watchesMax()),
                 "calls that wait for locks", count(limits.waitsMax()),
                 "calls over all connections", count(limits.callsMax()),
                 "answers that clients have not read", mib(limits.answerBytesMax()),

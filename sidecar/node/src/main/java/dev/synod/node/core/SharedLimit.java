@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A client is a list of keys from coarse to fine, such as its name and its connection. Names are compared
  * first, so more connections do not give a team a larger share. All lists must have the same length.
  *
+ * <p>Within one client, the first two rules also apply to its kinds of uses, so that its watches cannot keep
+ * its writes out. No use ends for another one of the same client.
+ *
  * <p>Call it on the event loop.
  */
 public final class SharedLimit {
@@ -125,12 +128,18 @@ public final class SharedLimit {
      * @param end runs if the use must make way, after it has lost its amount; null if it never has to
      */
     public Use use(List<?> client, @Nullable Runnable end) {
-        return new Use(client, end);
+        return use(client, "", end);
+    }
+
+    /** Like {@link #use(List, Runnable)}, for a client with several kinds of uses. */
+    public Use use(List<?> client, Object kind, @Nullable Runnable end) {
+        return new Use(client, kind, end);
     }
 
     /** What one call, stream or connection of a client has taken. */
     public final class Use {
         private final List<?> client;
+        private final Object kind;
         private final @Nullable Runnable end;
         private long amount;
         /** Null while the amount is 0. */
@@ -138,8 +147,9 @@ public final class SharedLimit {
         private @Nullable Use older;
         private @Nullable Use newer;
 
-        private Use(List<?> client, @Nullable Runnable end) {
+        private Use(List<?> client, Object kind, @Nullable Runnable end) {
             this.client = client;
+            this.kind = kind;
             this.end = end;
         }
 
@@ -184,7 +194,12 @@ public final class SharedLimit {
                 }
                 level = own;
             }
-            return false;
+            if (level == null) {
+                return false;
+            }
+            Group ofKind = level.parts.get(kind);
+            long wanted = more + (ofKind == null ? 0 : ofKind.amount);
+            return rival(level, wanted) != null && all.amount + wanted <= max + reserve(max);
         }
 
         /**
@@ -221,6 +236,7 @@ public final class SharedLimit {
                 for (Object key : client) {
                     group = group.part(key);
                 }
+                group = group.part(kind);
                 older = group.newest;
                 if (older != null) {
                     older.newer = this;

@@ -3,14 +3,17 @@ package dev.synod.node.hold;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.LocalClient;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The memory of the holds of one stream. Consecutive holds with the same token share a client, which counts
- * once.
+ * The memory of the holds of one stream. Each kind of holds has a share of its own, so that a crowd of locks
+ * or keys cannot keep a job or a candidate out. Consecutive holds with the same token share a client, which
+ * counts once.
  */
 final class HoldMemory {
     /** Estimates for the objects of a hold without its request, and of a client without its token. */
@@ -24,36 +27,79 @@ final class HoldMemory {
     private static final int GROUP_BYTES_PER_SHARD = 24;
     /** A bound key has a watch. */
     private static final int KEY_BYTES = 1_500;
-    /** Shards leave this much for locks, and for the holds that ask for the next shards. */
+    /** Shards leave this much for replicas, and for the holds that ask for the next shards. */
     private static final int SPARE_BYTES = 40 << 10;
     private static final int CLIENT_BYTES = 512;
 
-    private final SharedLimit.Use share;
+    private final Function<Object, SharedLimit.Use> newShare;
+    private final Map<Kind, Share> shares = new EnumMap<>(Kind.class);
     private final Map<LocalClient, Use> uses = new HashMap<>(2);
     private @Nullable LocalClient last;
 
-    /** The size of a client, and the number of its holds. */
-    private static final class Use {
-        private final int bytes;
+    private enum Kind {
+        LOCKS,
+        ELECTIONS,
+        JOBS,
+        GROUPS,
+        KEYS
+    }
+
+    /** The memory and the number of the holds of one kind. */
+    private static final class Share {
+        private final SharedLimit.Use memory;
         private int holds;
 
-        Use(int bytes) {
-            this.bytes = bytes;
+        Share(SharedLimit.Use memory) {
+            this.memory = memory;
         }
     }
 
-    HoldMemory(SharedLimit.Use share) {
-        this.share = share;
+    /** The size of a client, the share in which it counts, and the number of its holds. */
+    private static final class Use {
+        private final int bytes;
+        private final Share share;
+        private int holds;
+
+        Use(int bytes, Share share) {
+            this.bytes = bytes;
+            this.share = share;
+        }
+    }
+
+    /** @param newShare returns the memory for a kind of holds */
+    HoldMemory(Function<Object, SharedLimit.Use> newShare) {
+        this.newShare = newShare;
+    }
+
+    private Share share(HoldRequest.Hold request) {
+        return share(switch (request.getTargetCase()) {
+            case LOCK, LOCKS, TARGET_NOT_SET -> Kind.LOCKS;
+            case ELECTION -> Kind.ELECTIONS;
+            case JOB -> Kind.JOBS;
+            case GROUP, SHARD_OF -> Kind.GROUPS;
+            case KEY -> Kind.KEYS;
+        });
+    }
+
+    private Share share(Kind kind) {
+        return shares.computeIfAbsent(kind, _ -> new Share(newShare.apply(kind)));
+    }
+
+    /** The number of holds that have the kind of this request. */
+    int holdsLike(HoldRequest.Hold request) {
+        return share(request).holds;
     }
 
     /** Takes the memory for a hold, and returns the client that it must use; null if there is no memory. */
     @Nullable
     LocalClient take(HoldRequest.Hold request, LocalClient fresh, int tokenBytes) {
         LocalClient client = last != null && last.hasTokenOf(fresh) ? last : fresh;
-        Use use = uses.getOrDefault(client, new Use(CLIENT_BYTES + tokenBytes));
-        if (!share.take(bytes(request, use))) {
+        Share share = share(request);
+        Use use = uses.getOrDefault(client, new Use(CLIENT_BYTES + tokenBytes, share));
+        if (!share.memory.take(ownBytes(request) + (use.holds == 0 ? use.bytes : 0))) {
             return null;
         }
+        share.holds++;
         use.holds++;
         uses.put(client, use);
         last = client;
@@ -64,8 +110,11 @@ final class HoldMemory {
         Use use = Objects.requireNonNull(uses.get(hold.client));
         use.holds--;
         boolean isReserved = hold instanceof ShardHold shard && shard.isGranted();
-        share.giveBack(bytes(hold.request, use) - (isReserved ? ownBytes(hold.request) : 0));
+        Share share = share(hold.request);
+        share.holds--;
+        share.memory.giveBack(isReserved ? 0 : ownBytes(hold.request));
         if (use.holds == 0) {
+            use.share.memory.giveBack(use.bytes);
             uses.remove(hold.client);
             if (hold.client.equals(last)) {
                 last = null;
@@ -75,11 +124,12 @@ final class HoldMemory {
 
     /** From now on, the hold of a shard uses the memory that its replica has reserved. */
     void granted(ShardHold hold) {
-        share.giveBack(ownBytes(hold.request));
+        share(Kind.GROUPS).memory.giveBack(ownBytes(hold.request));
     }
 
     /** Reserves for more or fewer shards of a group, with their holds. Returns false if more do not fit. */
     boolean changeClaims(int change, String group) {
+        SharedLimit.Use share = share(Kind.GROUPS).memory;
         long bytes = (long) Math.abs(change) * (SHARD_CLAIM_BYTES + SHARD_BYTES + 2L * group.length());
         if (change <= 0) {
             share.giveBack(bytes);
@@ -90,11 +140,6 @@ final class HoldMemory {
             share.giveBack(SPARE_BYTES);
         }
         return fits;
-    }
-
-    /** The bytes that a hold adds to the other holds of its client. */
-    private static int bytes(HoldRequest.Hold request, Use others) {
-        return ownBytes(request) + (others.holds == 0 ? others.bytes : 0);
     }
 
     private static int ownBytes(HoldRequest.Hold request) {

@@ -3,7 +3,6 @@ package dev.synod.node.hold;
 import dev.synod.claim.PodStanding;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.job.SteadyClock;
-import dev.synod.node.core.SharedLimit;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalClient;
@@ -23,13 +22,13 @@ import java.util.function.Supplier;
  * @param standing decides which work the pod gets
  */
 public record HoldService(LocalClient.Factory clients, ApiSettings settings,
-        ScheduledExecutorService eventLoop, Supplier<SharedLimit.Use> memory, SteadyClock clock,
+        ScheduledExecutorService eventLoop, Supplier<HoldMemory> memory, SteadyClock clock,
         PodStanding standing) {
     /** Returns the service, which works by calls to {@code services}. */
     public static ServerServiceDefinition of(List<ServerServiceDefinition> services, CommonApi api,
             ApiSettings settings, ScheduledExecutorService eventLoop) {
         var service = new HoldService(new LocalClient.Factory(services, api), settings, eventLoop,
-                api.backlog()::holds, new SteadyClock(), api.standing());
+                () -> new HoldMemory(api.backlog().holds()), new SteadyClock(), api.standing());
         return ServerServiceDefinition.builder(HoldServiceGrpc.getServiceDescriptor())
                 .addMethod(HoldServiceGrpc.getHoldMethod(),
                         (call, headers) -> new HoldStream(service, call, headers))

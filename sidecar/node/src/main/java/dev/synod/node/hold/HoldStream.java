@@ -85,7 +85,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         this.service = service;
         this.call = call;
         this.headers = Resumption.state(headers);
-        this.memory = new HoldMemory(service.memory().get());
+        this.memory = service.memory().get();
         call.sendHeaders(new Metadata());
         reading = true;
         call.request(1);
@@ -283,8 +283,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     /** The services check the names of locks and elections. */
     private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, String token) {
         int holdsMax = service.settings().limits().waitsMax();
-        if (byOwner.size() >= holdsMax) {
-            return Errors.connectionLimit("holds", holdsMax);
+        if (memory.holdsLike(request) >= holdsMax) {
+            return Errors.connectionLimit("holds of this kind", holdsMax);
         }
         if (request.getValue().size() > VALUE_BYTES_MAX) {
             return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",

@@ -8,6 +8,7 @@ import java.lang.ref.WeakReference;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,11 +88,12 @@ public final class Backlog {
     }
 
     /**
-     * The memory for the holds of the current call, which leaves that much less for large messages. It never
-     * has to make way, because that would cost locks.
+     * The memory for each kind of holds of the current call, which leaves that much less for large messages.
+     * It never has to make way, because that would cost locks.
      */
-    public SharedLimit.Use holds() {
-        return holds.use(current.get().client(), null);
+    public Function<Object, SharedLimit.Use> holds() {
+        List<Object> client = current.get().client();
+        return kind -> holds.use(client, kind, null);
     }
 
     /** The part of the current call; see {@link #use(OpenCall, Runnable)}. */

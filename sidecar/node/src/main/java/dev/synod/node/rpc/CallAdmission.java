@@ -96,7 +96,7 @@ final class CallAdmission {
         SessionKeyFilter keyFilter = SessionKeyFilter.of(connection, headers);
         List<Object> client = keyFilter.client(caller);
         connection.enters();
-        StatusRuntimeException wrong = wrong(kind, connection, client);
+        StatusRuntimeException wrong = wrong(call, kind, connection, client);
         if (wrong == null && kind == CallKind.PUBLIC) {
             return publicCalls.enter(call, connection.isOfAgent(), client,
                     () -> next.startCall(call, headers), why -> refuse(call, caller, why),
@@ -107,7 +107,7 @@ final class CallAdmission {
                     new Authorization(caller, method.check, audit, refused), next);
             wrong = places.take(opened);
             if (wrong == null) {
-                connection.begins(kind);
+                connection.count(opened, 1);
                 open.add(opened);
                 return opened.begin(headers);
             }
@@ -122,17 +122,18 @@ final class CallAdmission {
     }
 
     /** The reason why a connection may not have another call of that kind; null if it may. */
-    private @Nullable StatusRuntimeException wrong(CallKind kind, Connection connection,
+    private @Nullable StatusRuntimeException wrong(ServerCall<?, ?> call, CallKind kind,
+            Connection connection,
             List<Object> client) {
         if (kind == CallKind.RELEASE) {
             return null;
         }
-        if (!connection.takePlace(connection.isOfAgent() ? agents : applications, client)) {
+        if (!connection.takePlace(connection.isOfAgent() ? agents : applications, client, kind)) {
             return connection.isOfAgent()
                     ? Errors.tooManyAgents(limits.agentsMax())
                     : Errors.tooManyConnections(limits.connectionsMax());
         }
-        return draining && kind != CallKind.PUBLIC ? Errors.draining() : connection.wrong(kind);
+        return draining && kind != CallKind.PUBLIC ? Errors.draining() : connection.wrong(call, kind);
     }
 
     <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Caller caller, StatusRuntimeException why) {
@@ -272,7 +273,7 @@ final class CallAdmission {
 
     /** Removes a call that has ended. */
     void left(OpenCall<?, ?> call) {
-        call.connection().ends(call.kind());
+        call.connection().count(call, -1);
         call.connection().leaves();
         open.remove(call);
     }

@@ -25,7 +25,7 @@ public enum CallKind {
     /** A call of the health or the reflection service. */
     PUBLIC;
 
-    /** Whether it counts towards the limit of watches of its connection. */
+    /** Whether it counts towards the limit of its connection for the streams of one method. */
     boolean isWatch() {
         return this == WATCH || this == CAMPAIGN;
     }

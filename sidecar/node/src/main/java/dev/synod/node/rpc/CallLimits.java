@@ -8,7 +8,7 @@ import java.time.Duration;
  *
  * @param connectionsMax connections of applications with an open call; more connections may be idle
  * @param sessionsMax sessions attached over one connection
- * @param watchesMax open watches, campaigns and observations of one connection
+ * @param watchesMax open watches, campaigns or observations of one connection, for each method
  * @param waitsMax open calls of one connection that acquire locks
  * @param callsMax open calls of all connections; see {@link CallPlaces}
  * @param backlogEventsMax unsent events of one stream
@@ -34,6 +34,9 @@ public record CallLimits(
         Duration unreadMax) {
     /** The limit for the other calls of one connection, which are short. */
     private static final int SHORT_CALLS_MAX = 1_024;
+
+    /** The methods for values, locks, elections and groups that count as watches, and {@code Campaign}. */
+    private static final int WATCH_METHODS = 5;
 
     /** The limit for the reads, for the writes, for the watches and for the releases of all connections. */
     public static final int CALLS_OF_KIND_MAX = 4_096;
@@ -76,6 +79,6 @@ public record CallLimits(
      * call that ends one of them, such as a release, never has to wait for them.
      */
     public int callsOfConnectionMax() {
-        return sessionsMax + watchesMax + waitsMax + SHORT_CALLS_MAX;
+        return sessionsMax + WATCH_METHODS * watchesMax + waitsMax + SHORT_CALLS_MAX;
     }
 }

@@ -4,6 +4,8 @@ import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.SharedLimit;
 import io.grpc.Attributes;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
 import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
@@ -50,12 +52,12 @@ public final class Connection {
     private final StreamedCalls streamed;
     /** Sessions that were requested, until the member has answered. */
     private final Set<Session> requested = new HashSet<>();
+    /** The numbers of its open calls that last. */
+    private final Map<Room, Integer> lasting = new HashMap<>(2);
     /** Its place among the connections with open calls. */
     private SharedLimit.@Nullable Use place;
     private long name;
     private int calls;
-    private int watches;
-    private int acquisitions;
 
     /** A session that is attached over a connection. */
     public interface Session {
@@ -70,6 +72,16 @@ public final class Connection {
 
         /** The connection has ended. */
         void connectionEnded();
+    }
+
+    /**
+     * Each method has its own limit, so that watches cannot keep a campaign out. The calls that this process
+     * makes for holds count apart from those of the client.
+     */
+    private record Room(MethodDescriptor<?, ?> method, boolean isOfHolds) {
+        static Room of(ServerCall<?, ?> call) {
+            return new Room(call.getMethodDescriptor(), LocalClient.of(call.getAttributes()) != null);
+        }
     }
 
     /** A session that is no longer attached over this connection, with the id that its client has. */
@@ -195,9 +207,11 @@ public final class Connection {
     }
 
     /** Takes a place among the connections with open calls, unless it has one. */
-    boolean takePlace(SharedLimit connections, List<Object> client) {
+    boolean takePlace(SharedLimit connections, List<Object> client, CallKind first) {
         if (place == null) {
-            SharedLimit.Use wanted = connections.use(client, null); // its end would cost the client its locks
+            // Each watch over HTTP has a connection of its own, so kinds are compared over all connections of
+            // a name. The place never makes way, because that would cost the client its locks.
+            SharedLimit.Use wanted = connections.use(client.subList(0, 1), isOfAgent ? "" : first, null);
             place = wanted.take(1) ? wanted : null;
         }
         return place != null;
@@ -218,33 +232,31 @@ public final class Connection {
 
     /** The error if the connection may not have another call of that kind; null if it may. */
     @Nullable
-    StatusRuntimeException wrong(CallKind kind) {
-        if (isOfAgent) {
+    StatusRuntimeException wrong(ServerCall<?, ?> call, CallKind kind) {
+        if (!counts(kind)) {
             return null;
         }
-        if (kind.isWatch() && watches >= limits.watchesMax()) {
-            return Errors.connectionLimit("watches, campaigns and observations", limits.watchesMax());
+        Room room = Room.of(call);
+        int open = lasting.getOrDefault(room, 0);
+        if (kind.isWatch() && open >= limits.watchesMax()) {
+            return Errors.connectionLimit("calls of " + room.method.getBareMethodName(), limits.watchesMax());
         }
-        if (kind == CallKind.ACQUIRE && acquisitions >= limits.waitsMax()) {
+        // Holds have limits of their own.
+        if (kind == CallKind.ACQUIRE && !room.isOfHolds && open >= limits.waitsMax()) {
             return Errors.connectionLimit("calls that wait for locks", limits.waitsMax());
         }
         return null;
     }
 
-    void begins(CallKind kind) {
-        count(kind, 1);
-    }
-
-    void ends(CallKind kind) {
-        count(kind, -1);
-    }
-
-    private void count(CallKind kind, int change) {
-        if (kind.isWatch()) {
-            watches += change;
-        } else if (kind == CallKind.ACQUIRE) {
-            acquisitions += change;
+    /** Counts a call that begins (1) or ends (-1). */
+    void count(OpenCall<?, ?> call, int change) {
+        if (counts(call.kind())) {
+            lasting.merge(Room.of(call), change, Integer::sum);
         }
+    }
+
+    private boolean counts(CallKind kind) {
+        return !isOfAgent && (kind.isWatch() || kind == CallKind.ACQUIRE);
     }
 
     /**

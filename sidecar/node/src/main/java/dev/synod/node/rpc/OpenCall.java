@@ -147,7 +147,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     boolean takePlace(SharedLimit limit) {
         boolean keepsOrFreesLocks =
                 kind == CallKind.SESSION || kind == CallKind.CALLS || kind == CallKind.RELEASE;
-        places.add(limit.use(client, keepsOrFreesLocks ? null : makeWay));
+        places.add(limit.use(client, kind, keepsOrFreesLocks ? null : makeWay));
         return places.getLast().take(1);
     }
 
@@ -185,7 +185,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
             return true;
         }
         if (held == null) {
-            held = gate.held().use(client, makeWay);
+            held = gate.held().use(client, kind, makeWay);
         }
         return held.take(bytes);
     }

@@ -43,6 +43,19 @@ final class SharedLimitTest {
     }
 
     @Test
+    void anotherKindOfTheSameClientGetsAPartOfTheReserveAndEndsNothing() {
+        fill("a", 1);
+
+        int taken = 0;
+        while (limit.use(List.of("a", 1), "another kind", null).take(1)) {
+            taken++;
+        }
+
+        assertThat(taken).isEqualTo(MAX / 16);
+        assertThat(ended).isEmpty();
+    }
+
+    @Test
     void theNewestUsesOfTheLargestClientEndWhenTheReserveIsNotEnough() {
         take("a", 1, 20);
         for (String use : List.of("oldest", "older", "newest")) {

@@ -14,8 +14,11 @@ import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReleaseLockRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.Form;
 import dev.synod.node.access.Access;
 import dev.synod.node.front.grpc.AttachedSession;
@@ -110,6 +113,19 @@ class CallAdmissionTest {
         first.cancel();
         await().until(() -> served.coordinator.watches() == 2);
         watch(served.channel).next();
+    }
+
+    @Test
+    void watchesOfOneKindLeaveRoomForAnotherKind() throws Exception {
+        serve(limits(32, 1));
+        watch(served.channel).next();
+        assertThat(Shown.of(watch(served.channel).error()).text()).contains("1 open calls of WatchLock");
+
+        var ofValues = new Received<WatchValuesResponse>();
+        ValueServiceGrpc.newStub(served.channel).watchValues(WatchValuesRequest.getDefaultInstance(),
+                ofValues);
+
+        assertThat(ofValues.next().hasCreated()).isTrue();
     }
 
     @Test

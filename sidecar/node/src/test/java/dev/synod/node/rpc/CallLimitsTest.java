@@ -170,7 +170,7 @@ class CallLimitsTest {
     }
 
     @Test
-    void asManyCallsAsAreAllowedAreOpenOverAllConnectionsAndASessionStillComesIn() {
+    void watchesThatFillTheCallsOfAllConnectionsLeaveRoomForSessionsWritesAndLocks() {
         AttachedSession session = served.session("a");
         acquire(session, "first").next();
         CreateSessionResponse other =
@@ -187,6 +187,9 @@ class CallLimitsTest {
         assertThat(watches.stream().map(Received::any).filter(Throwable.class::isInstance).map(
                 error -> Shown.of((Throwable) error).reason())).isNotEmpty().containsOnly("OVERLOADED");
         served.attach(served.channel, other).received().next();
+        served.values().putValue(PutValueRequest.newBuilder().setKey("written").build());
+        assertThat(served.locks().acquireLock(AcquireLockRequest.newBuilder().setName("free")
+                .setSessionId(session.id()).setOwnerId("next").build()).getAcquired()).isTrue();
     }
 
     /**

@@ -247,6 +247,17 @@ class HeavyClientsTest {
         assertThat(watch(connect("second"), "a").next().hasCreated()).isTrue();
     }
 
+    @Test
+    void theWatchingConnectionsOfOneNameLeaveAPlaceForItsOtherCalls() {
+        for (int i = 0; i < CONNECTIONS_MAX; i++) {
+            watch(served.connect(), "a").next();
+        }
+        assertThat(Shown.of(watch(served.connect(), "a").error()).reason()).isEqualTo("CONNECTION_LIMIT");
+
+        assertThat(served.values().putValue(PutValueRequest.newBuilder().setKey("a").build()).getRevision())
+                .isPositive();
+    }
+
     private static Received<ServerReflectionResponse> reflect(Channel over) {
         var answers = new Received<ServerReflectionResponse>();
         ServerReflectionGrpc.newStub(over).serverReflectionInfo(answers)
