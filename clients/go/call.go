@@ -15,10 +15,11 @@ func (c *Client) call(ctx context.Context, attempt func(context.Context) error) 
 	}
 	ctx, cancel := c.limited(ctx, 0)
 	defer cancel()
-	if !c.calls.take(ctx, unlimited) {
+	lane := c.conn.of(ctx)
+	if !lane.take(ctx, unlimited) {
 		return c.failure(ctx, ctx.Err())
 	}
-	defer c.calls.free()
+	defer lane.free()
 	return c.retry(ctx, 0, func(token string) error { return attempt(withToken(ctx, token)) })
 }
 

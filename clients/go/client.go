@@ -15,9 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
 )
 
@@ -27,11 +25,10 @@ type Client struct {
 	ttl, timeout                             time.Duration
 	logger                                   *slog.Logger
 
-	conn    *grpc.ClientConn // for calls that need no session
-	life    context.Context  // ends with the error of all later calls
+	conn    *lanes
+	life    context.Context // ends with the error of all later calls
 	stop    context.CancelCauseFunc
 	startup *startup // nil if calls do not wait for an agent
-	calls   places
 	claims  claimQueues
 	reached atomic.Bool             // whether a sidecar has ever answered
 	outage  atomic.Pointer[Error]   // why the last session has ended, until the next one is open
@@ -82,8 +79,7 @@ func New(options ...Option) *Client {
 		identity:  cmp.Or(os.Getenv("POD_NAME"), host),
 		ttl:       10 * time.Second,
 		timeout:   30 * time.Second,
-		calls:     make(places, callsMax),
-		claims:    claimQueues{all: make(places, claimsMax), byKind: map[claimKind]*claimQueue{}},
+		claims:    claimQueues{rooms: map[claimRoom]places{}, byKind: map[claimKind]*claimQueue{}},
 		sessions:  map[*session]struct{}{},
 	}
 	for _, option := range options {
@@ -93,8 +89,7 @@ func New(options ...Option) *Client {
 	c.life, c.stop = context.WithCancelCause(context.Background())
 	c.takesRuns, c.endRuns = context.WithCancelCause(c.life)
 	var err error
-	// With these pings, gRPC replaces a connection that has become silent.
-	c.conn, err = c.connect(grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: patience, Timeout: patience / 2}))
+	c.conn, err = c.newLanes()
 	if err == nil {
 		c.startup, err = newStartup(c.endpoint)
 	}
@@ -136,9 +131,7 @@ func (c *Client) closeNow() {
 	}
 	c.stop(ErrClosed)
 	c.mu.Unlock()
-	if c.conn != nil {
-		_ = c.conn.Close() // it only fails if it is closed already
-	}
+	c.conn.close()
 	if !hasBlocks || !isInBlock() {
 		c.running.Wait()
 	}

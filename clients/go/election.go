@@ -49,7 +49,7 @@ func (c *Client) ObserveNotify(ctx context.Context, name string, onCurrent func(
 				bytes.Equal(current.GetValue(), previous.GetValue()) || yield(leaderOf(current), nil)
 		}
 		w := &watcher{client: c, name: name, onCurrent: onCurrent}
-		err := w.run(ctx, func() error {
+		err := w.run(ctx, func(ctx context.Context) error {
 			if _, err := c.leader(ctx, name); err != nil { // waits for the sidecar, and reports a lasting failure
 				return err
 			}

@@ -101,7 +101,7 @@ func (g *Group) WatchNotify(ctx context.Context, onCurrent func(bool)) iter.Seq2
 			return reflect.DeepEqual(shown, previous) || yield(viewOf(message.Group), nil) // the loop may change it
 		}
 		w := &watcher{client: c, name: g.name, onCurrent: onCurrent}
-		err := w.run(ctx, func() error {
+		err := w.run(ctx, func(ctx context.Context) error {
 			if _, err := g.View(ctx); err != nil { // waits for the sidecar, and reports a lasting failure
 				return err
 			}

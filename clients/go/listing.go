@@ -80,7 +80,7 @@ func (c *Client) Watch(ctx context.Context, prefix string) iter.Seq2[map[string]
 func (c *Client) WatchNotify(ctx context.Context, prefix string, onCurrent func(bool)) iter.Seq2[map[string]Value, error] {
 	return func(yield func(map[string]Value, error) bool) {
 		w := &watcher{client: c, name: prefix, onCurrent: onCurrent}
-		err := w.run(ctx, func() error {
+		err := w.run(ctx, func(ctx context.Context) error {
 			listing, err := c.List(ctx, prefix)
 			view := make(map[string]Value, len(listing.Entries))
 			for _, entry := range listing.Entries {
@@ -116,7 +116,7 @@ func (c *Client) Changes(ctx context.Context, prefix string, fromRevision int64)
 			}
 			return true
 		}
-		err := w.run(ctx, func() error {
+		err := w.run(ctx, func(ctx context.Context) error {
 			// This read waits for the sidecar, and reports a lasting failure.
 			probe := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
 			if _, err := read(ctx, c, c.values().ListValues, probe); err != nil {

@@ -21,7 +21,7 @@ func (s *LockSet) Tokens() map[string]int64 { return maps.Clone(s.own().grant.Fe
 // LockAll waits for 1 to 16 locks together, as [Client.Lock] does for one. After an error it holds none. Callers
 // with overlapping sets never deadlock, in whatever order they name them. A repeated name counts once.
 func (c *Client) LockAll(ctx context.Context, names []string, options ...HoldOption) (*LockSet, error) {
-	// The sidecar decides the order. The names are sorted only so that equal sets share a queue in the client.
+	// The sidecar decides the order. The names are sorted in the same way only for the queue in the client.
 	unique := slices.Compact(slices.Sorted(slices.Values(names)))
 	if len(unique) < 1 || len(unique) > locksMax {
 		return nil, badInput("ARGUMENT_INVALID", fmt.Sprintf("the set of locks has %d names; allowed: 1 to 16", len(unique)))

@@ -21,10 +21,10 @@ type watcher struct {
 }
 
 // run repeats an attempt until it returns nil, because the program wants no more, or fails for good.
-func (w *watcher) run(ctx context.Context, attempt func() error) error {
+func (w *watcher) run(ctx context.Context, attempt func(context.Context) error) error {
 	w.delay = retryDelay
 	for {
-		err := attempt()
+		err := attempt(forWatch(ctx))
 		w.setCurrent(false)
 		if err == nil {
 			return nil
