@@ -24,13 +24,6 @@ type Listing struct {
 	Revision int64
 }
 
-// Change is a put or a deletion. All changes of a transaction have the same revision.
-type Change struct {
-	Key      string
-	Revision int64
-	Entry    *Entry // nil if the key was deleted
-}
-
 // Keys returns all keys with a prefix, sorted, at one revision.
 func (c *Client) Keys(ctx context.Context, prefix string) (keys []string, err error) {
 	listing, err := c.list(ctx, &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), KeysOnly: true})
@@ -101,36 +94,6 @@ func (c *Client) WatchNotify(ctx context.Context, prefix string, onCurrent func(
 	}
 }
 
-// Changes yields each change of the keys with a prefix once and in order, also after an outage. After
-// [Client.List], pass its revision + 1. With 0, it begins when the loop does. It ends with an error as
-// [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer has the next changes.
-func (c *Client) Changes(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Change, error] {
-	return func(yield func(Change, error) bool) {
-		w, position := &watcher{client: c, name: prefix}, fromRevision
-		apply := func(message *pb.WatchValuesResponse) bool {
-			position = max(position, message.Revision+1)
-			for _, event := range message.GetChanges().GetEvents() {
-				if !yield(changeOf(event), nil) {
-					return false
-				}
-			}
-			return true
-		}
-		err := w.run(ctx, func(ctx context.Context) error {
-			// This read waits for the sidecar, and reports a lasting failure.
-			probe := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
-			if _, err := read(ctx, c, c.values().ListValues, probe); err != nil {
-				return err
-			}
-			request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: position}
-			return follow(ctx, w, c.values().WatchValues, request, apply)
-		})
-		if err != nil {
-			yield(Change{}, err)
-		}
-	}
-}
-
 // list reads all pages. Each attempt starts with the first one, because its revision may have been compacted.
 func (c *Client) list(ctx context.Context, request *pb.ListValuesRequest) (listing Listing, err error) {
 	err = c.call(ctx, func(ctx context.Context) error {
@@ -175,12 +138,4 @@ func entriesOf(stored []*pb.KeyValue) []Entry {
 		entries[i] = entryOf(each)
 	}
 	return entries
-}
-
-func changeOf(event *pb.ValueEvent) Change {
-	if put := event.GetPut(); put != nil {
-		entry := entryOf(put)
-		return Change{put.Key, put.ModRevision, &entry}
-	}
-	return Change{Key: event.GetDeletion().GetKey(), Revision: event.GetDeletion().GetRevision()}
 }

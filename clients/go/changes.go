@@ -1,0 +1,100 @@
+package synod
+
+import (
+	"cmp"
+	"context"
+	"iter"
+
+	"google.golang.org/grpc/codes"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
+)
+
+// Change is a put or a deletion. All changes of a transaction have the same revision.
+type Change struct {
+	Key      string
+	Revision int64
+	Entry    *Entry // nil if the key was deleted
+}
+
+// Batch has all changes of one revision under a prefix, so it never has half a transaction.
+type Batch struct {
+	Revision int64
+	Changes  []Change
+}
+
+// Batches yields each change of the keys with a prefix once and in order, also after an outage. After
+// [Client.List], pass its revision + 1. With 0, it begins at the first answer of the cluster. It ends with an error
+// as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer has the next changes, or was
+// created again.
+func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Batch, error] {
+	return func(yield func(Batch, error) bool) {
+		w, position, cluster := &watcher{client: c, name: prefix}, fromRevision, ""
+		var gap error
+		apply := func(message *pb.WatchValuesResponse) bool {
+			id := message.GetCreated().GetClusterId() // empty in later messages, and from older sidecars
+			if cluster = cmp.Or(cluster, id); id != "" && id != cluster {
+				gap = &Error{Code: codes.OutOfRange, Reason: "REVISION_COMPACTED", cause: ErrRevisionCompacted,
+					Message: "the cluster was created again, and has another history; read the current values, and continue from there"}
+				return false
+			}
+			position = max(position, message.Revision+1)
+			for _, batch := range batchesOf(message.GetChanges().GetEvents()) {
+				if !yield(batch, nil) {
+					return false
+				}
+			}
+			return true
+		}
+		err := w.run(ctx, func(ctx context.Context) error {
+			// This read waits for the sidecar, and reports a lasting failure.
+			probe := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
+			page, err := read(ctx, c, c.values().ListValues, probe)
+			if err != nil {
+				return err
+			}
+			position = cmp.Or(position, page.Revision+1) // the stream may break before its first message
+			request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: position}
+			return follow(ctx, w, c.values().WatchValues, request, apply)
+		})
+		if err = cmp.Or(err, gap); err != nil {
+			yield(Batch{}, err)
+		}
+	}
+}
+
+// Changes is like [Client.Batches], and yields the changes one by one.
+func (c *Client) Changes(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Change, error] {
+	return func(yield func(Change, error) bool) {
+		for batch, err := range c.Batches(ctx, prefix, fromRevision) {
+			if err != nil {
+				yield(Change{}, err)
+			}
+			for _, change := range batch.Changes {
+				if !yield(change, nil) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func batchesOf(events []*pb.ValueEvent) (batches []Batch) {
+	for _, event := range events {
+		change := changeOf(event)
+		if len(batches) == 0 || batches[len(batches)-1].Revision != change.Revision {
+			batches = append(batches, Batch{Revision: change.Revision})
+		}
+		last := &batches[len(batches)-1]
+		last.Changes = append(last.Changes, change)
+	}
+	return batches
+}
+
+func changeOf(event *pb.ValueEvent) Change {
+	if put := event.GetPut(); put != nil {
+		entry := entryOf(put)
+		return Change{put.Key, put.ModRevision, &entry}
+	}
+	return Change{Key: event.GetDeletion().GetKey(), Revision: event.GetDeletion().GetRevision()}
+}
