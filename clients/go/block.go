@@ -15,20 +15,24 @@ type block struct{ cancel context.CancelCauseFunc }
 
 // WithLock runs work under a lock, and releases the lock when work has returned or panicked. The context of
 // work ends before that. A loss or [Client.Close] cancels it, and the error then is [ErrLockLost], joined with
-// the error of work.
+// the error of work. If that or the end of the context interrupts work while the outcome of one of its writes is
+// unknown, the [Error] has MaybeApplied, whatever work has returned.
 func (c *Client) WithLock(ctx context.Context, name string, work func(context.Context, *Hold) error,
 	options ...HoldOption) (err error) {
+	if work == nil {
+		return noFunction("WithLock")
+	}
 	h, err := c.Lock(ctx, name, options...)
 	if err != nil {
 		return err
 	}
-	defer func() { err = withLoss(err, h.Release()) }()
+	defer func() { err = h.releaseAfter(err) }()
 	return h.run(ctx, work)
 }
 
 // run runs work as a block, unless the hold has ended.
 func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error) (err error) {
-	ctx, cancel := context.WithCancelCause(ctx)
+	ctx, cancel := context.WithCancelCause(withWritesOf(ctx, h))
 	s, b := h.session, &block{cancel}
 	defer s.locked(func() {
 		cancel(nil) // for goroutines that work has left behind
@@ -47,8 +51,20 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 	if err != nil {
 		return err
 	}
+	unknownBefore := h.writes.unknown.Load()
 	err = work(ctx, h)
-	return withLoss(err, h.EnsureHeld())
+	if err = withLoss(err, h.EnsureHeld()); ctx.Err() != nil {
+		return h.writes.explain(ctx, err, unknownBefore)
+	}
+	return err
+}
+
+// releaseAfter releases a hold after its only block, and adds a loss to the error of that block.
+func (h *Hold) releaseAfter(err error) error {
+	if end := h.Release(); end != nil {
+		return h.writes.explain(h.ctx, withLoss(err, end), 0)
+	}
+	return err
 }
 
 // withLoss adds the end of a hold to the error of its work, if it is a loss.

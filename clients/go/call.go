@@ -6,6 +6,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/peer"
+	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 )
 
 // call makes a call that needs no session, when it is its turn.
@@ -34,17 +36,17 @@ func read[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q
 }
 
 // write is not repeated once it may have reached the sidecar, unless the sidecar says that it had no effect.
-func write[Q, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
-	err = c.call(ctx, func(ctx context.Context) (err error) {
+func write[Q proto.Message, R any](ctx context.Context, c *Client, call method[Q, R], request Q) (response R, err error) {
+	attempt := func(ctx context.Context) (err error) {
 		var reached peer.Peer
 		response, err = call(ctx, request, grpc.Peer(&reached))
 		if err == nil || reached.Addr == nil || errorInfo(err) != nil {
 			return err
 		}
-		failure := *c.failure(ctx, err)
 		// gRPC refuses a message above its limit before the sidecar reads it.
-		failure.MaybeApplied = failure.Code != codes.ResourceExhausted
-		return &failure
-	})
+		isTooLarge := status.Code(err) == codes.ResourceExhausted && proto.Size(request) > valueBytesMax
+		return c.failure(ctx, err).withMaybeApplied(!isTooLarge)
+	}
+	err = counted(ctx, func() error { return c.call(ctx, attempt) })
 	return response, err
 }

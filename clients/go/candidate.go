@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -46,7 +47,7 @@ func (c *Client) Candidate(name string, options ...HoldOption) *Candidate {
 	k := &Candidate{client: c, name: name, done: make(chan struct{}), changed: make(chan struct{})}
 	k.life, k.stop = c.bound(context.WithValue(context.Background(), candidateKey{}, k))
 	k.undecided, k.decide = context.WithCancel(k.life)
-	go k.campaign(options)
+	go k.campaign(slices.Clone(options))
 	return k
 }
 
@@ -126,7 +127,7 @@ func (s *session) mayBelongTo(k *Candidate, leader *pb.Leader) bool {
 }
 
 // Hold returns the current leadership, for its token and its context. It never waits. Without one, the error
-// is [ErrNotLeader], and also wraps the error of the last campaign if that failed.
+// is [ErrNotLeader], and also wraps the error of the last campaign if that failed. To fence a write, use [WhileLeader].
 func (k *Candidate) Hold() (*Hold, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -185,6 +186,9 @@ func (k *Candidate) WaitUntilElected(ctx context.Context) (*Hold, error) {
 // leadership cancels the context of the job, and the next leader waits for its return, for at most one [TTL].
 // A resignation adds no error of its own, so a job that stops early should return the error of its context.
 func (k *Candidate) IfLeader(ctx context.Context, job func(context.Context, *Hold) error) error {
+	if job == nil {
+		return noFunction("IfLeader")
+	}
 	h, err := k.decidedHold(ctx)
 	if err != nil {
 		return err
@@ -195,6 +199,9 @@ func (k *Candidate) IfLeader(ctx context.Context, job func(context.Context, *Hol
 // WhileLeading waits until the candidate is elected, and then runs work once, as [Candidate.IfLeader] does. If
 // work fails or panics, the candidate resigns, and campaigns again after a second.
 func (k *Candidate) WhileLeading(ctx context.Context, work func(context.Context, *Hold) error) error {
+	if work == nil {
+		return noFunction("WhileLeading")
+	}
 	h, err := k.WaitUntilElected(ctx)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -39,7 +40,10 @@ func Permits(count int) HoldOption {
 }
 
 // Proclaim sets the value of a leader, such as its address, which [Client.Leader] returns; at most 4 KiB.
-func Proclaim(value []byte) HoldOption { return func(h *pb.HoldRequest_Hold) { h.Value = value } }
+func Proclaim(value []byte) HoldOption {
+	value = bytes.Clone(value)
+	return func(h *pb.HoldRequest_Hold) { h.Value = value }
+}
 
 // Lock waits for a lock. The context only limits the wait: the hold lasts until it is released or lost.
 // Locks are not reentrant, so two calls of one client exclude each other.
@@ -56,8 +60,8 @@ func (c *Client) Lead(ctx context.Context, name string, options ...HoldOption) (
 
 // hold claims in one session after the other, until it is granted.
 func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options []HoldOption) (h *Hold, err error) {
-	for _, option := range options {
-		option(request)
+	if err := applyOptions(options, request, "an option of the hold"); err != nil {
+		return nil, err
 	}
 	// gRPC would end the whole stream for such a message.
 	if name := nameOf(request); !utf8.ValidString(name) || len(name)+len(request.Value) > 1<<20 {
@@ -81,7 +85,7 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	}
 	ctx, cancel := c.limited(ctx, limit)
 	defer cancel()
-	wasBusy := false
+	wasBusy, mayBeStored := false, false
 	attempt := func(token string) error {
 		s, err := c.open(ctx, token)
 		if err != nil {
@@ -93,6 +97,9 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 			next.Wait = durationpb.New(max(0, wait-time.Since(began).Truncate(time.Millisecond)))
 		}
 		h, err = s.awaitGrant(ctx, next)
+		if maybeApplied(err) { // a key may be stored twice, so the attempts continue
+			mayBeStored, err = true, c.failure(ctx, err).withMaybeApplied(false)
+		}
 		var refusal *Error
 		if !wasBusy && errors.As(err, &refusal) && refusal.Code == codes.ResourceExhausted && refusal.isTemporary() {
 			wasBusy = true
@@ -106,6 +113,9 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	}
 	if !c.claims.inTurn(ctx, request, wait, func() { err = c.retry(ctx, wait, attempt) }) {
 		return nil, c.whyNoTurn(ctx, nameOf(request), wait)
+	}
+	if err != nil && mayBeStored {
+		return nil, c.failure(ctx, err).withMaybeApplied(true)
 	}
 	return h, err
 }
@@ -143,7 +153,10 @@ func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) 
 	case <-h.ctx.Done():
 	case <-ctx.Done():
 	}
-	if err = cmp.Or(ctx.Err(), context.Cause(h.ctx)); err == nil {
+	var end *Error
+	isKey, isEnded := request.GetKey() != "", errors.As(context.Cause(h.ctx), &end) && isClosed(h.gone)
+	wasChanged := isKey && isEnded && end.isChange()
+	if err = cmp.Or(ctx.Err(), context.Cause(h.ctx)); err == nil || wasChanged && isClosed(h.granted) {
 		return h, nil
 	}
 	s.locked(func() { s.drop(h) })
@@ -153,6 +166,9 @@ func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) 
 	if isLate(context.Cause(ctx)) && !s.isSilent() {
 		err = &Error{Code: codes.Unavailable, Reason: "NO_LEADER", cause: errLate,
 			Message: "the sidecar answers, but its cluster has not decided in time; check that it has a quorum, and try again"}
+	}
+	if wasChanged || isKey && !isEnded {
+		err = s.client.failure(ctx, err).withMaybeApplied(true)
 	}
 	return nil, err
 }

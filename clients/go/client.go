@@ -82,15 +82,13 @@ func New(options ...Option) *Client {
 		claims:    claimQueues{rooms: map[claimRoom]places{}, byKind: map[claimKind]*claimQueue{}},
 		sessions:  map[*session]struct{}{},
 	}
-	for _, option := range options {
-		option(c)
-	}
+	mistake := applyOptions(options, c, "an option of New")
 	c.endpoint, _, _ = strings.Cut(c.endpoint, ",")
 	c.life, c.stop = context.WithCancelCause(context.Background())
 	c.takesRuns, c.endRuns = context.WithCancelCause(c.life)
 	var err error
 	c.conn, err = c.newLanes()
-	if err == nil {
+	if err = cmp.Or(mistake, err); err == nil {
 		c.startup, err = newStartup(c.endpoint)
 	}
 	if err != nil {

@@ -82,6 +82,16 @@ func (e *Error) asTemporary() *Error {
 	return &Error{Code: e.Code, Reason: e.Reason, Message: e.Message, cause: e.cause, temporary: true}
 }
 
+// withMaybeApplied returns a copy, because several calls may share one error.
+func (e *Error) withMaybeApplied(maybe bool) *Error {
+	copied := *e
+	copied.MaybeApplied = maybe
+	return &copied
+}
+
+// isChange reports whether another write has ended the hold of a key, which was therefore stored.
+func (e *Error) isChange() bool { return e.Reason == "REPLACED" || e.Reason == "DELETED" }
+
 var causes = map[string]error{
 	"LOCK_WAIT_TIMEOUT":   ErrLockTimeout,
 	"JOB_NOT_DUE":         errNotDue,

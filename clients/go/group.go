@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"hash/crc32"
@@ -22,6 +23,7 @@ type Group struct {
 	name              string
 	shards, maxShards int
 	value             []byte
+	mistake           error // in its options
 
 	finishWithin, settleAfter, returnWithin *durationpb.Duration // nil for the default
 }
@@ -36,7 +38,10 @@ func Shards(count int) GroupOption { return func(g *Group) { g.shards = count } 
 func MaxShards(count int) GroupOption { return func(g *Group) { g.maxShards = count } }
 
 // ReplicaValue sets what others read of this replica, such as its address; at most 512 bytes.
-func ReplicaValue(value []byte) GroupOption { return func(g *Group) { g.value = value } }
+func ReplicaValue(value []byte) GroupOption {
+	value = bytes.Clone(value)
+	return func(g *Group) { g.value = value }
+}
 
 // ShardsFinishWithin sets how long the work may take to end when the replica leaves, at most 24 hours. The default
 // is one [TTL]. Give the pod a longer grace period.
@@ -59,9 +64,7 @@ func ReturnWithin(d time.Duration) GroupOption {
 // Group returns a group without joining it.
 func (c *Client) Group(name string, options ...GroupOption) *Group {
 	g := &Group{client: c, name: name}
-	for _, option := range options {
-		option(g)
-	}
+	g.mistake = applyOptions(options, g, "an option of the group")
 	return g
 }
 
@@ -117,6 +120,8 @@ func clamped(count int) int32 { return int32(max(-1, min(count, math.MaxInt32)))
 // checkOptions repeats checks of the sidecar, which answers only when it has a quorum.
 func (g *Group) checkOptions() error {
 	switch {
+	case g.mistake != nil:
+		return g.mistake
 	case g.shards < 0 || g.shards > shardsMax:
 		return invalid("Shards is %d; allowed: 0 to %d", g.shards, shardsMax)
 	case g.maxShards < 0 || g.maxShards > shardsMax:

@@ -71,6 +71,9 @@ func (g *Group) Replicas(ctx context.Context) ([]Replica, error) {
 
 // View returns the replicas and their shards.
 func (g *Group) View(ctx context.Context) (GroupView, error) {
+	if g.mistake != nil {
+		return GroupView{}, g.mistake
+	}
 	c := g.client
 	response, err := read(ctx, c, pb.NewGroupServiceClient(c.conn).GetGroup,
 		&pb.GetGroupRequest{Namespace: c.namespace, Name: g.name})

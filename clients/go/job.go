@@ -70,12 +70,16 @@ func (r *Run) Triggered() bool { return r.grant.Triggered }
 // not allowed, or if the sidecar is too old.
 func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) error {
+	request, err := jobRequest(name, schedule, work, options)
+	if err != nil {
+		return err
+	}
 	waiting, cancel := c.untilClose(ctx)
 	defer cancel()
 	logged := "" // the reason of the last refusal
 	isOver := func() bool { return ctx.Err() != nil || c.takesRuns.Err() != nil }
 	for !isOver() {
-		h, err := c.hold(waiting, jobRequest(name, schedule, options), nil)
+		h, err := c.hold(waiting, request, nil)
 		if err == nil {
 			logged = ""
 			if err := h.perform(ctx, work); err != nil && h.failed() {
@@ -104,9 +108,13 @@ func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(co
 // and nil if no run is due, or another client has it.
 func (c *Client) RunDue(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) (bool, error) {
+	request, err := jobRequest(name, schedule, work, options)
+	if err != nil {
+		return false, err
+	}
 	waiting, cancel := c.untilClose(ctx)
 	defer cancel()
-	h, err := c.hold(waiting, jobRequest(name, schedule, options), []HoldOption{Wait(dueWait)})
+	h, err := c.hold(waiting, request, []HoldOption{Wait(dueWait)})
 	if errors.Is(err, errNotDue) {
 		return false, nil
 	}
@@ -173,17 +181,18 @@ func delayed(parent context.Context, d time.Duration) (context.Context, func()) 
 	return ctx, func() { stop(); cancel(nil) }
 }
 
-func jobRequest(name, schedule string, options []JobOption) *pb.HoldRequest_Hold {
-	job := &pb.JobSpec{Name: name, Schedule: schedule}
-	for _, option := range options {
-		option(job)
+func jobRequest(name, schedule string, work func(context.Context, *Run) error,
+	options []JobOption) (*pb.HoldRequest_Hold, error) {
+	if work == nil {
+		return nil, noFunction("the job " + name)
 	}
-	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Job{Job: job}}
+	job := &pb.JobSpec{Name: name, Schedule: schedule}
+	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Job{Job: job}}, applyOptions(options, job, "an option of the job")
 }
 
 // perform runs work as a block, and waits until the sidecar has stored its outcome.
 func (h *Hold) perform(ctx context.Context, work func(context.Context, *Run) error) (err error) {
-	defer func() { err = withLoss(err, h.Release()) }()
+	defer func() { err = h.releaseAfter(err) }()
 	ctx, cancel := delayed(ctx, h.finishWithin)
 	defer cancel()
 	return h.run(ctx, func(ctx context.Context, _ *Hold) (err error) {

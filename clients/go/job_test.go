@@ -163,14 +163,14 @@ func TestARunThatPanicsHasFailed(t *testing.T) {
 
 func TestASidecarWithoutJobsGetsNoHold(t *testing.T) {
 	s, c := startScript(t, false)
-	if hasReason(t, <-goJob(t.Context(), c, nil), "UNIMPLEMENTED", "0.4.0"); len(s.requests) > 0 {
+	if hasReason(t, <-goJob(t.Context(), c, unexpected), "UNIMPLEMENTED", "0.4.0"); len(s.requests) > 0 {
 		t.Fatalf("got %v", <-s.requests)
 	}
 }
 
 func TestAGrantThatCrossesACloseIsNotStarted(t *testing.T) {
 	s, c := startScript(t, true)
-	job := goJob(t.Context(), c, nil) // a start would panic
+	job := goJob(t.Context(), c, unexpected)
 	id := s.hold()
 	closed := inGoroutine(c.Close)
 	s.expectDrop(id, "NOT_STARTED")
@@ -196,7 +196,7 @@ func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
 
 func TestASidecarWithoutJobControlGetsNoRetries(t *testing.T) {
 	_, c := startScript(t, true)
-	hasReason(t, c.RunJob(t.Context(), "report", "@daily", nil, synod.Retries(1)), "UNIMPLEMENTED", "0.5.0")
+	hasReason(t, c.RunJob(t.Context(), "report", "@daily", unexpected, synod.Retries(1)), "UNIMPLEMENTED", "0.5.0")
 }
 
 func TestARunFinishesAfterItsContextHasEndedAndItsClientIsClosed(t *testing.T) {
@@ -242,7 +242,9 @@ func TestARunThatDoesNotFinishInTimeIsAGracefulStop(t *testing.T) {
 func TestAJobOverTheLimitOfTheSidecarIsLogged(t *testing.T) {
 	var lines logLines
 	s, c := startScript(t, true, lines.option())
-	goJob(t.Context(), c, nil)
+	goJob(t.Context(), c, unexpected)
 	s.end(s.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
 	lines.await("the job does not run")
 }
+
+func unexpected(context.Context, *synod.Run) error { panic("the run must not start") }

@@ -16,7 +16,7 @@ const locksMax = 16
 type LockSet struct{ Grant }
 
 // Tokens returns the fencing token of each lock, by its name.
-func (s *LockSet) Tokens() map[string]int64 { return maps.Clone(s.own().grant.FencingTokens) }
+func (s *LockSet) Tokens() map[string]int64 { return maps.Clone(s.own().grant.GetFencingTokens()) }
 
 // LockAll waits for 1 to 16 locks together, as [Client.Lock] does for one. After an error it holds none. Callers
 // with overlapping sets never deadlock, in whatever order they name them. A repeated name counts once.
@@ -41,10 +41,13 @@ func (c *Client) LockAll(ctx context.Context, names []string, options ...HoldOpt
 // cancels the context of work.
 func (c *Client) WithLocks(ctx context.Context, names []string, work func(context.Context, *LockSet) error,
 	options ...HoldOption) (err error) {
+	if work == nil {
+		return noFunction("WithLocks")
+	}
 	s, err := c.LockAll(ctx, names, options...)
 	if err != nil {
 		return err
 	}
-	defer func() { err = withLoss(err, s.Release()) }()
+	defer func() { err = s.own().releaseAfter(err) }()
 	return s.own().run(ctx, func(ctx context.Context, _ *Hold) error { return work(ctx, s) })
 }

@@ -34,7 +34,7 @@ func TestClaimsOfOneKindLeaveRoomForOthers(t *testing.T) {
 			t.Fatalf("the set %d does not queue by its first name", i)
 		}
 	}
-	if !getsPlace(&pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Key{Key: "key"}}) || !getsPlace(set("cold", "other/0")) {
+	if !getsPlace(keyRequest("key", nil)) || !getsPlace(set("cold", "other/0")) {
 		t.Fatal("an unrelated claim waits in the client")
 	}
 }

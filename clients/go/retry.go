@@ -71,9 +71,7 @@ func (c *Client) retry(ctx context.Context, wait time.Duration, attempt func(tok
 		}
 		failure := c.failure(ctx, err)
 		if isLate(failure) && previous != nil && ctx.Err() != nil && time.Since(attempted) < patience {
-			cause := *previous // the limit has only cut the last attempt short
-			cause.MaybeApplied = failure.MaybeApplied
-			return &cause
+			return previous.withMaybeApplied(failure.MaybeApplied) // the limit has only cut the last attempt short
 		}
 		if !failure.isTemporary() || failure.MaybeApplied || ctx.Err() != nil ||
 			c.timeoutApplies(wait) && time.Since(began) > c.timeout {

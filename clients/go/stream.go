@@ -31,9 +31,8 @@ func (s *session) run(token string) {
 		stop()
 	}
 	if err != nil {
-		failure := *c.failure(ctx, err)
-		failure.MaybeApplied = false // a session without holds harms nobody
-		s.locked(func() { s.end(&failure) })
+		failure := c.failure(ctx, err).withMaybeApplied(false) // a session without holds harms nobody
+		s.locked(func() { s.end(failure) })
 		return
 	}
 	if s.socket != nil {

@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -56,7 +57,7 @@ func VersionIs(key, relation string, version int64) Compare {
 
 // ValueIs compares the value of a key, byte by byte. It is false if the key does not exist.
 func ValueIs(key, relation string, data []byte) Compare {
-	return compare(key, relation, &pb.Compare{Given: &pb.Compare_Value{Value: data}})
+	return compare(key, relation, &pb.Compare{Given: &pb.Compare_Value{Value: bytes.Clone(data)}})
 }
 
 // Exists requires that a key exists.
@@ -86,13 +87,17 @@ type Operation struct {
 
 // OpPut sets a value.
 func OpPut(key string, data []byte) Operation {
-	put := &pb.Operation_Put{Key: sendable(key), Value: data}
+	put := &pb.Operation_Put{Key: sendable(key), Value: bytes.Clone(data)}
 	return Operation{&pb.Operation{Operation: &pb.Operation_Put_{Put: put}}, checkSize(data)}
 }
 
 // OpPutBound sets a value that is deleted when the session of a hold ends.
 func OpPutBound(key string, data []byte, to Grant) Operation {
-	op, s := OpPut(key, data), to.own().session
+	h := holdOf(to)
+	if h == nil {
+		return Operation{err: invalid("OpPutBound got no hold; check the error of the call that returned it, or use OpPut")}
+	}
+	op, s := OpPut(key, data), h.session
 	if op.message.GetPut().BoundSessionId = s.key; s.key == 0 {
 		op.err = s.client.tooOld("OpPutBound", "0.4.0")
 	}
@@ -129,19 +134,32 @@ func reading(keys *pb.KeyRange, limit int) Operation {
 // Commit runs a transaction at one revision. A false [Compare] is no error. If the token of a [WhileHeld] is stale,
 // nothing runs, and the error is [ErrLockLost].
 func (c *Client) Commit(ctx context.Context, t Transaction, conditions ...Condition) (CommitResult, error) {
-	fences, err := onlyFences(conditions)
-	request := &pb.CommitRequest{Namespace: c.namespace, Fences: fences}
+	ctx, only := c.onlyFences(ctx, conditions)
+	if isEmptyList(t.When) || t.When == nil && len(t.Otherwise) > 0 {
+		c.warnOnce("synod: When is empty, so Then always runs; leave When and Otherwise out if that is intended")
+	}
+	return c.commit(ctx, t, only)
+}
+
+func (c *Client) commit(ctx context.Context, t Transaction, only conditions) (CommitResult, error) {
+	request := &pb.CommitRequest{Namespace: c.namespace, Fences: only.fences}
 	for _, each := range t.When {
-		request.Compares, err = append(request.Compares, each.message), cmp.Or(err, each.err)
+		if only.refuse(each.err); each.message == nil {
+			only.refuse(invalid("When has a zero Compare; make each one with a function such as RevisionIs"))
+		}
+		request.Compares = append(request.Compares, each.message)
 	}
-	for _, each := range t.Then {
-		request.Success, err = append(request.Success, each.message), cmp.Or(err, each.err)
+	messages := func(operations []Operation) (all []*pb.Operation) {
+		for _, each := range operations {
+			if only.refuse(each.err); each.message == nil {
+				only.refuse(invalid("the transaction has a zero Operation; make each one with a function such as OpPut"))
+			}
+			all = append(all, each.message)
+		}
+		return all
 	}
-	for _, each := range t.Otherwise {
-		request.Failure, err = append(request.Failure, each.message), cmp.Or(err, each.err)
-	}
-	if err != nil {
-		return CommitResult{}, err
+	if request.Success, request.Failure = messages(t.Then), messages(t.Otherwise); only.err != nil {
+		return CommitResult{}, only.err
 	}
 	response, err := write(ctx, c, c.values().Commit, request)
 	result := CommitResult{Succeeded: response.GetSucceeded(), Revision: response.GetRevision()}

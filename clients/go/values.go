@@ -1,6 +1,7 @@
 package synod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,68 +25,12 @@ type Value struct {
 	Revision int64 // of the put that stored it; see [IfRevision]
 }
 
-// Fence is a fencing token with the name of its lock or election.
-type Fence struct {
-	Name     string
-	Token    int64
-	Election bool
-}
-
 // BoundKey is a key that exists until it is released or its session ends. Its context also ends, with
 // [ErrLockLost], if another write changes the key.
 type BoundKey struct{ Grant }
 
 // Revision returns the revision at which the key was stored.
 func (k *BoundKey) Revision() int64 { return k.own().token }
-
-// A Condition must be true when a write is executed. Otherwise nothing is changed.
-type Condition func(*conditions)
-
-type conditions struct {
-	revision *int64
-	fences   []*pb.Fence
-}
-
-// IfRevision requires that the key has this revision; 0 means that it does not exist. Otherwise the error is
-// [ErrRevisionMismatch]. It is only for [Client.Put] and [Client.Delete].
-func IfRevision(revision int64) Condition { return func(c *conditions) { c.revision = &revision } }
-
-// WhileHeld requires that the fencing token of a hold is valid. Otherwise the error is [ErrLockLost].
-func WhileHeld(h *Hold) Condition { return WhileValid(h.Fence()) }
-
-// WhileAllHeld is like [WhileHeld], for all locks of a set.
-func WhileAllHeld(s *LockSet) Condition {
-	return func(c *conditions) {
-		for name, token := range s.Tokens() {
-			WhileValid(Fence{Name: name, Token: token})(c)
-		}
-	}
-}
-
-// WhileValid is like [WhileHeld], for a token that any client may hold.
-func WhileValid(f Fence) Condition {
-	fence := &pb.Fence{Kind: pb.ClaimKind_CLAIM_KIND_LOCK, Name: sendable(f.Name), FencingToken: f.Token}
-	if f.Election {
-		fence.Kind = pb.ClaimKind_CLAIM_KIND_ELECTION
-	}
-	return func(c *conditions) { c.fences = append(c.fences, fence) }
-}
-
-func gather(all []Condition) (gathered conditions) {
-	for _, condition := range all {
-		condition(&gathered)
-	}
-	return gathered
-}
-
-// onlyFences refuses a condition that the call would ignore.
-func onlyFences(all []Condition) ([]*pb.Fence, error) {
-	only := gather(all)
-	if only.revision != nil {
-		return nil, badInput("ARGUMENT_INVALID", "IfRevision is only for Put and Delete; in a transaction, use RevisionIs")
-	}
-	return only.fences, nil
-}
 
 // Get returns the value of a key, or [ErrNotFound].
 func (c *Client) Get(ctx context.Context, key string) (Value, error) { return c.GetAt(ctx, key, 0) }
@@ -106,10 +51,14 @@ func (c *Client) GetAt(ctx context.Context, key string, revision int64) (Value, 
 
 // Put stores a value of at most 1 MiB, and returns its revision.
 func (c *Client) Put(ctx context.Context, key string, data []byte, conditions ...Condition) (int64, error) {
-	if err := checkSize(data); err != nil {
+	ctx, only := c.gather(ctx, conditions)
+	return c.put(ctx, key, data, only)
+}
+
+func (c *Client) put(ctx context.Context, key string, data []byte, only conditions) (int64, error) {
+	if err := cmp.Or(only.err, checkSize(data)); err != nil {
 		return 0, err
 	}
-	only := gather(conditions)
 	response, err := write(ctx, c, c.values().PutValue, &pb.PutValueRequest{
 		Namespace: c.namespace, Key: sendable(key), Value: data, IfModRevision: only.revision, Fences: only.fences})
 	return response.GetRevision(), err
@@ -123,8 +72,12 @@ func (c *Client) Put(ctx context.Context, key string, data []byte, conditions ..
 // unless the [Error] has MaybeApplied.
 func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]byte, error),
 	conditions ...Condition) (Value, error) {
-	if _, err := onlyFences(conditions); err != nil {
-		return Value{}, err
+	if change == nil {
+		return Value{}, noFunction("Update")
+	}
+	ctx, only := c.onlyFences(ctx, conditions)
+	if only.err != nil {
+		return Value{}, only.err
 	}
 	began := time.Now()
 	for longest := updatePauseMin; ; longest = min(2*longest, updatePauseMax) {
@@ -136,7 +89,11 @@ func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]b
 		if err != nil {
 			return Value{}, err
 		}
-		revision, err := c.Put(ctx, key, data, append([]Condition{IfRevision(current.Revision)}, conditions...)...)
+		if data == nil && (current.Revision == 0 || len(current.Data) > 0) {
+			c.warnOnce("synod: the function of Update returned nil, which stores an empty value; return []byte{} for that, or an error to store nothing")
+		}
+		only.revision = &current.Revision
+		revision, err := c.put(ctx, key, data, only)
 		if err == nil {
 			return Value{Data: data, Revision: revision}, nil
 		}
@@ -148,21 +105,33 @@ func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]b
 }
 
 // Bind stores a value of at most 4 KiB, which is deleted at its release, and when the session of this client ends.
-// It replaces an existing value. The context only limits the wait for the cluster.
+// It replaces an existing value. The context only limits the wait for the cluster. After an error the key is not
+// bound, but with MaybeApplied its previous value may be gone.
 func (c *Client) Bind(ctx context.Context, key string, data []byte) (*BoundKey, error) {
 	if err := checkSize(data); err != nil {
 		return nil, err
 	}
-	h, err := c.hold(ctx, &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Key{Key: sendable(key)}, Value: data}, nil)
+	var h *Hold
+	err := counted(ctx, func() (err error) {
+		h, err = c.hold(ctx, keyRequest(key, data), nil)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
 	return &BoundKey{h}, nil
 }
 
+func keyRequest(key string, data []byte) *pb.HoldRequest_Hold {
+	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Key{Key: sendable(key)}, Value: data}
+}
+
 // Delete deletes a key, and reports whether it existed.
 func (c *Client) Delete(ctx context.Context, key string, conditions ...Condition) (bool, error) {
-	only := gather(conditions)
+	ctx, only := c.gather(ctx, conditions)
+	if only.err != nil {
+		return false, only.err
+	}
 	response, err := write(ctx, c, c.values().DeleteValue, &pb.DeleteValueRequest{
 		Namespace: c.namespace, Key: sendable(key), IfModRevision: only.revision, Fences: only.fences})
 	return response.GetDeleted(), err
@@ -170,12 +139,12 @@ func (c *Client) Delete(ctx context.Context, key string, conditions ...Condition
 
 // DeletePrefix deletes all keys with a prefix at one revision, and returns their number.
 func (c *Client) DeletePrefix(ctx context.Context, prefix string, conditions ...Condition) (int, error) {
-	fences, err := onlyFences(conditions)
-	if err != nil {
-		return 0, err
+	ctx, only := c.onlyFences(ctx, conditions)
+	if only.err != nil {
+		return 0, only.err
 	}
 	response, err := write(ctx, c, c.values().DeleteRange,
-		&pb.DeleteRangeRequest{Namespace: c.namespace, Range: under(prefix), Fences: fences})
+		&pb.DeleteRangeRequest{Namespace: c.namespace, Range: under(prefix), Fences: only.fences})
 	return int(response.GetDeleted()), err
 }
 

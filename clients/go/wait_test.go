@@ -21,6 +21,7 @@ import (
 type proxy struct {
 	endpoint string
 	refused  atomic.Int32
+	answers  sync.RWMutex // they wait while it is locked
 	mu       sync.Mutex
 	down     bool
 	open     []net.Conn
@@ -39,13 +40,24 @@ func startProxy(t *testing.T, sidecar *synodtest.Sidecar) *proxy {
 			} else {
 				server := must(net.Dial("tcp", sidecar.Endpoint))
 				p.open = append(p.open, client, server)
-				go io.Copy(client, server)
+				go io.Copy(gated{client, &p.answers}, server)
 				go io.Copy(server, client)
 			}
 			p.mu.Unlock()
 		}
 	}()
 	return p
+}
+
+type gated struct {
+	to   io.Writer
+	gate *sync.RWMutex
+}
+
+func (g gated) Write(data []byte) (int, error) {
+	g.gate.RLock()
+	defer g.gate.RUnlock()
+	return g.to.Write(data)
 }
 
 func (p *proxy) setDown(down bool) {
@@ -61,22 +73,22 @@ func (p *proxy) setDown(down bool) {
 type logLines struct{ sync.Map }
 
 func (l *logLines) Write(line []byte) (int, error) {
-	l.Store(string(line), nil)
+	l.Store(new(int), string(line))
 	return len(line), nil
 }
 
 func (l *logLines) option() synod.Option { return synod.Logger(slog.New(slog.NewTextHandler(l, nil))) }
 
-func (l *logLines) await(text string) {
-	eventually(func() bool {
-		for line := range l.Range {
-			if strings.Contains(line.(string), text) {
-				return true
-			}
+func (l *logLines) count(text string) (count int) {
+	for _, line := range l.Range {
+		if strings.Contains(line.(string), text) {
+			count++
 		}
-		return false
-	})
+	}
+	return count
 }
+
+func (l *logLines) await(text string) { eventually(func() bool { return l.count(text) > 0 }) }
 
 // crowd starts calls at the same time, and returns a function that waits for their success.
 func crowd(t *testing.T, count int, call func(int) error) func() {
