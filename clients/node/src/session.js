@@ -149,6 +149,7 @@ export class Session {
 
   /** Keeps the process alive only while the application holds or waits. */
   adjustRef() {
+    if (this.#socket.destroyed) return; // each call would leave a listener behind
     let needed = !this.#failure && this.#listener.hasWaits();
     for (const claim of this.claims.values()) if ((needed ||= !claim.ended || claim.dropped)) break;
     if (needed) this.#socket.ref();
