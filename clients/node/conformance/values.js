@@ -10,9 +10,10 @@ const show = ({ key, data, revision, createRevision, version, bound }) =>
 const showListing = ({ entries, revision }) => `[${entries.map(show)}]@${revision}`;
 const showChange = ({ key, revision, entry }) => (entry ? show(entry) : `${key}@${revision}`);
 
-function fence(word) {
+function fence(word = "-") {
+  if (word === "-") return {};
   const [name, token] = word.split("@");
-  return token ? { name, token: BigInt(token) } : grants.get(word);
+  return { whileHeld: token ? { name, token: BigInt(token) } : grants.get(word) };
 }
 
 function condition(kind, key, is, given) {
@@ -21,7 +22,7 @@ function condition(kind, key, is, given) {
 }
 
 function operation(held, kind, key, given) {
-  if (kind === "put" || kind === "bind") return { put: key, value: text(given), boundTo: kind === "bind" ? held : undefined };
+  if (kind === "put" || kind === "bind") return { put: key, value: text(given), ...(kind === "bind" && { boundTo: held }) };
   return kind === "list" ? { list: text(key), limit: Number(given) } : { [camel(kind)]: text(key) };
 }
 
@@ -37,18 +38,18 @@ const calls = {
     return found ? `${found.data}@${found.revision}` : "none";
   },
   put: (client, key, data, revision) =>
-    client.put(text(key), text(data), { ifRevision: revision === "-" ? undefined : BigInt(revision) }),
+    client.put(text(key), text(data), revision === "-" ? {} : { ifRevision: BigInt(revision) }),
   deletePrefix: (client, prefix) => client.deletePrefix(text(prefix)),
   list: async (client, prefix, at) => showListing(await client.list(text(prefix), { atRevision: BigInt(at) })),
   pages: async (client, prefix, size) =>
     (await first(Infinity, client.pages(text(prefix), { size: Number(size) }))).map(showListing).join(" "),
   changes: async (client, prefix, start, count) =>
     (await first(Number(count), client.changes(text(prefix), { fromRevision: BigInt(start) }))).map(showChange).join(" "),
-  increment: async (client, key) => (await client.update(text(key), increment)).data,
+  increment: async (client, key, held) => (await client.update(text(key), increment, fence(held))).data,
   async commit(client, held, ...items) {
-    const transaction = { when: [], then: [], otherwise: [], whileHeld: fence(held) };
+    const transaction = fence(held);
     for (const [part, ...fields] of items.map((item) => item.split(":"))) {
-      transaction[part].push(part === "when" ? condition(...fields) : operation(transaction.whileHeld, ...fields));
+      (transaction[part] ??= []).push(part === "when" ? condition(...fields) : operation(transaction.whileHeld, ...fields));
     }
     const { succeeded, revision, results } = await client.commit(transaction);
     const shown = results.map(({ count, more, entries }) => `${count}${more ? "+" : ""}[${entries.map(show)}]`);
@@ -86,6 +87,15 @@ export function valueCommands(clients, emit) {
       const bound = await clients.get(client).bind(key, text(data), { signal });
       await keep(id, bound, ended);
       await bound.release();
+      emit(id, "done");
+    },
+    async candidate(id, client, name) {
+      const { ended } = untilEnd(id);
+      const candidate = clients.get(client).candidate(name);
+      grants.set(id, candidate);
+      emit(id, "granted", { tokens: {} });
+      await ended;
+      await candidate.close();
       emit(id, "done");
     },
     async update(id, client, key) {

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { isGeneratorFunction } from "node:util/types";
 import { check, SynodError } from "./errors.js";
+import { Writes } from "./writes.js";
 
 /** @import { Claim } from "./claim.js" */
 /** @import { Grant } from "./hold.js" */
@@ -8,9 +9,11 @@ import { check, SynodError } from "./errors.js";
 const GENERATOR = "A generator runs after the callback has returned, and so without the lock. Iterate it inside an async callback.";
 const OBSERVABLE = "An Observable runs after the callback has returned, and so without the lock. Return lastValueFrom(observable).";
 
-/** @type {AsyncLocalStorage<{ claim: Claim }[]>} */
+/** @typedef {{ claim: Claim, writes: Writes }} Block */
+
+/** @type {AsyncLocalStorage<Block[]>} */
 const enclosing = new AsyncLocalStorage();
-/** @type {Set<{ claim: Claim }>} */
+/** @type {Set<Block>} */
 const running = new Set();
 
 /** The blocks from which the current code was called. Waiting for the end of one of them would be a deadlock. */
@@ -35,7 +38,7 @@ export function checkWork(work) {
  */
 export async function runBlock(claim, hold, work, { failureEndsHold = true } = {}) {
   hold.ensureHeld();
-  const block = { claim };
+  const block = { claim, writes: new Writes(hold.signal) };
   running.add(block);
   claim.blocks++;
   claim.outcome = "LOST";
@@ -47,11 +50,13 @@ export async function runBlock(claim, hold, work, { failureEndsHold = true } = {
     return result;
   } catch (error) {
     // Node's own functions wrap the reason of a signal in an AbortError. Under Jest, it is no instance of Error.
-    if (hold.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError") throw hold.signal.reason;
+    if (hold.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError") {
+      throw block.writes.report(hold.signal.reason);
+    }
     if (hold.held) claim.outcome = "FAILED";
     // Other tasks of the callback may still run, as after Promise.all.
     if (failureEndsHold && hold.held) claim.end(new SynodError("Its callback has failed.", "WORK_FAILED"));
-    throw error;
+    throw block.writes.report(error);
   } finally {
     running.delete(block);
     if (!running.size) enclosing.disable(); // before Node 24, it slows down all promises of the process

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { checkWork, runBlock } from "./block.js";
 import { closed, notGranted, SynodError } from "./errors.js";
 import { Hold } from "./hold.js";
+import { readOptions } from "./options.js";
 import { atMost, checkWait, event } from "./waiting.js";
 
 /** @import { Claim } from "./claim.js" */
@@ -35,7 +36,10 @@ export class Candidate {
     void this.#run(newClaim, onError).finally(this.#stop);
   }
 
-  /** The leadership with its token and signal, or undefined while this candidate does not lead. */
+  /**
+   * The leadership with its token and signal, or undefined while this candidate does not lead. As `whileHeld`, pass the
+   * candidate itself.
+   */
   get hold() {
     return this.#hold?.held ? this.#hold : undefined;
   }
@@ -51,7 +55,8 @@ export class Candidate {
    * @param {WaitOptions} [options]
    * @returns {Promise<Hold>}
    */
-  async waitUntilElected({ waitMs = Infinity, signal } = {}) {
+  async waitUntilElected(options) {
+    const { waitMs = Infinity, signal } = readOptions("waitUntilElected", options, arguments[1]);
     checkWait(waitMs);
     if (!waitMs && !signal?.aborted) await this.#awaitFirstOutcome();
     const deadline = performance.now() + waitMs;
@@ -88,7 +93,7 @@ export class Candidate {
    */
   async whileLeading(options, work) {
     checkWork(work);
-    const hold = await this.waitUntilElected(options);
+    const hold = await this.waitUntilElected(readOptions("whileLeading", options, arguments[2]));
     return runBlock(this.#claim, hold, work);
   }
 
@@ -101,6 +106,7 @@ export class Candidate {
    */
   async ifLeader(work) {
     checkWork(work);
+    readOptions("ifLeader", arguments[1]);
     await this.#awaitFirstOutcome();
     const { hold } = this;
     return hold && runBlock(this.#claim, hold, work, { failureEndsHold: false });

@@ -1,5 +1,6 @@
 import { LockLost, SynodError } from "./errors.js";
 import { Alarm, event } from "./waiting.js";
+import { Writes } from "./writes.js";
 
 /**
  * One request for a lock, a leadership, a run, a place in a group or a shard. It waits, is granted, ends, is dropped,
@@ -44,6 +45,10 @@ export class Claim {
   error;
   /** @type {AbortController} */
   lost = new AbortController();
+  /** The writes that it fences. */
+  writes = new Writes(this.lost.signal);
+  /** How often it was sent and not refused. For a key, each of these times may have stored the value. */
+  asked = 0;
   /** The time limit of the current step. */
   alarm = new Alarm();
   /** It was granted or has ended. */

@@ -31,6 +31,11 @@ export class Claims {
    * @type {Map<Claim, SynodError | undefined>}
    */
   #waits = new Map();
+  /**
+   * The number of waits of each kind. A crowd at a lock must leave room for a leadership or a shard.
+   * @type {Map<string | undefined, number>}
+   */
+  #counts = new Map();
   /** @type {Map<string, Turns<Claim>>} */
   #queues = new Map();
   /**
@@ -84,7 +89,9 @@ export class Claims {
   /** @param {Claim} claim */
   add(claim) {
     if (this.closed || (this.stopping && claim.isAssigned)) throw closed();
-    if (this.#waits.size >= CALLS_MAX) return this.#end(claim, tooManyCalls());
+    const count = this.#counts.get(claim.target) ?? 0;
+    if (count >= CALLS_MAX) return this.#end(claim, tooManyCalls());
+    this.#counts.set(claim.target, count + 1);
     this.#waits.set(claim, undefined);
     const queue = this.#queues.get(queueOf(claim)) ?? new Turns(WAITS_PER_NAME, (next) => this.#unsent.add(next));
     this.#queues.set(queueOf(claim), queue);
@@ -225,6 +232,7 @@ export class Claims {
   /** @param {Claim} claim */
   #dequeue(claim) {
     if (!this.#waits.delete(claim)) return;
+    this.#counts.set(claim.target, (this.#counts.get(claim.target) ?? 1) - 1);
     this.#unsent.delete(claim);
     this.#postponed.delete(claim);
     const queue = this.#queues.get(queueOf(claim));
@@ -329,9 +337,10 @@ function isPassing(error) {
 }
 
 /**
- * A claim that tries once must not queue behind those that wait.
+ * A claim that tries once must not queue behind those that wait. A set first waits for its first lock, so all sets with
+ * that lock share a queue. Otherwise they could use up the places of the connection.
  * @param {Claim} claim
  */
-function queueOf({ target, name, waitMs }) {
-  return `${waitMs ? "wait" : "try"} ${target} ${name}`;
+function queueOf({ target, name, waitMs, request }) {
+  return `${waitMs ? "wait" : "try"} ${target} ${Reflect.get(request, "locks")?.names[0] ?? name}`;
 }

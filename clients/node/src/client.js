@@ -3,10 +3,12 @@ import { checkWork, runBlock } from "./block.js";
 import { Candidate } from "./candidate.js";
 import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
-import { check, closed } from "./errors.js";
+import { toBase64, toName } from "./data.js";
+import { asMaybeApplied, check, checkType, closed, invalid, show } from "./errors.js";
 import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
 import { perform, runAll } from "./job.js";
+import { readOptions, warn, warnOnce } from "./options.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
 import { Values } from "./values.js";
@@ -78,28 +80,23 @@ export class Client extends Values {
   #watches = new Set();
 
   /** @param {ClientOptions} [options] */
-  constructor({ endpoint, namespace, tokenFile, identity, ttlMs = 10_000, timeoutMs = 30_000, log = warn } = {}) {
+  constructor(options) {
+    const { ttlMs = 10_000, timeoutMs = 30_000, log = warn, ...given } = readOptions("new Client", options, arguments[1]);
     super({
-      timeoutMs: Number(timeoutMs),
+      timeoutMs,
       call: (method, request, options) => this.#call(method, request, options),
       follow: (route, read, options, position) => this.#follow(route, read, options, position),
     });
-    check(typeof log === "function", `log has the type ${typeof log}; use a function that takes a message`);
     check(ttlMs >= 1000 && ttlMs <= 3_600_000, `ttlMs is ${ttlMs}; allowed: 1000 to 3600000`);
     check(timeoutMs >= 1 && timeoutMs <= 3_600_000, `timeoutMs is ${timeoutMs}; allowed: 1 to 3600000`);
     const { SYNOD_HTTP_ENDPOINT, SYNOD_NAMESPACE, SYNOD_TOKEN_FILE, POD_NAME } = process.env;
-    endpoint ||= SYNOD_HTTP_ENDPOINT || "127.0.0.1:7404";
-    identity ||= POD_NAME || hostname();
-    this.#namespace = namespace || SYNOD_NAMESPACE || "";
-    this.#sidecar = new Sidecar(endpoint, tokenFile || SYNOD_TOKEN_FILE, Number(timeoutMs));
+    const endpoint = given.endpoint || SYNOD_HTTP_ENDPOINT || "127.0.0.1:7404";
+    const identity = given.identity || POD_NAME || hostname();
+    this.#namespace = given.namespace || SYNOD_NAMESPACE || "";
+    this.#sidecar = new Sidecar(endpoint, given.tokenFile || SYNOD_TOKEN_FILE, timeoutMs);
     // Later, so that a logger that throws cannot keep a signal from other holds.
     this.#log = (/** @type {string} */ message) => void Promise.resolve(message).then(log).catch(console.error);
-    this.#claims = new Claims(this.#sidecar, {
-      ttlMs: Number(ttlMs),
-      identity,
-      namespace: this.#namespace,
-      log: this.#log,
-    });
+    this.#claims = new Claims(this.#sidecar, { ttlMs, identity, namespace: this.#namespace, log: this.#log });
     this.#claims.onClose.add(() => this.#watches.forEach((watch) => watch.abort()));
   }
 
@@ -109,7 +106,8 @@ export class Client extends Values {
    * @param {string} name
    * @param {LockOptions} [options]
    */
-  async lock(name, options = {}) {
+  async lock(name, options) {
+    options = readOptions("lock", options, arguments[2]);
     return this.#acquire(newLock(name, options), options.signal);
   }
 
@@ -124,8 +122,9 @@ export class Client extends Values {
    */
   async withLock(name, options, work) {
     checkWork(work);
+    options = readOptions("withLock", options, arguments[3]);
     const claim = newLock(name, options);
-    const hold = await this.#acquire(claim, options?.signal);
+    const hold = await this.#acquire(claim, options.signal);
     try {
       return await runBlock(claim, hold, work);
     } finally {
@@ -139,7 +138,8 @@ export class Client extends Values {
    * @param {readonly string[] | ReadonlySet<string>} names
    * @param {WaitOptions & { shared?: boolean }} [options]
    */
-  async lockAll(names, options = {}) {
+  async lockAll(names, options) {
+    options = readOptions("lockAll", options, arguments[2]);
     const claim = newLockSet(names, options);
     await this.#acquire(claim, options.signal);
     return new LockSet(claim);
@@ -155,8 +155,9 @@ export class Client extends Values {
    */
   async withLocks(names, options, work) {
     checkWork(work);
+    options = readOptions("withLocks", options, arguments[3]);
     const claim = newLockSet(names, options);
-    await this.#acquire(claim, options?.signal);
+    await this.#acquire(claim, options.signal);
     const locks = new LockSet(claim);
     try {
       return await runBlock(claim, locks, work);
@@ -172,8 +173,10 @@ export class Client extends Values {
    * @param {string | Uint8Array} value
    * @param {WaitOptions} [options] limit the wait for the cluster
    */
-  async bind(key, value, { waitMs, signal } = {}) {
-    const claim = newClaim(key, { key, value: encodeValue(value, CANDIDATE_BYTES_MAX) }, waitMs);
+  async bind(key, value, options) {
+    const { waitMs, signal } = readOptions("bind", options, arguments[3]);
+    if (value === undefined || value === null) warnOnce(`The value of bind is ${value}. Pass "" for an empty value.`);
+    const claim = newClaim(key, { key, value: toBase64(value ?? "", CANDIDATE_BYTES_MAX) }, waitMs);
     await this.#acquire(claim, signal);
     return new BoundKey(claim);
   }
@@ -183,8 +186,9 @@ export class Client extends Values {
    * @param {string} name
    * @param {WaitOptions & { value?: string | Uint8Array }} [options]
    */
-  async lead(name, { value, waitMs, signal } = {}) {
-    return this.#acquire(newCampaign(name, value, waitMs), signal);
+  async lead(name, options) {
+    const { value = "", waitMs, signal } = readOptions("lead", options, arguments[2]);
+    return this.#acquire(newClaim(name, toCampaign(name, value), waitMs), signal);
   }
 
   /**
@@ -192,8 +196,10 @@ export class Client extends Values {
    * @param {string} name
    * @param {{ value?: string | Uint8Array, onError?: (error: Error) => void }} [options]
    */
-  candidate(name, { value, onError } = {}) {
-    return new Candidate(this.#claims, () => newCampaign(name, value), onError);
+  candidate(name, options) {
+    const { value = "", onError } = readOptions("candidate", options, arguments[2]);
+    const campaign = toCampaign(name, value);
+    return new Candidate(this.#claims, () => newClaim(name, campaign), onError);
   }
 
   /**
@@ -209,9 +215,10 @@ export class Client extends Values {
    */
   async runJob(name, schedule, options, work) {
     checkWork(work);
-    if (options?.finishWithinMs) finishAtTermination(this.#claims);
-    const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options?.signal).then(() => perform(claim, work));
-    await runAll(this.#claims, () => newRun(name, schedule, options), runOnce, options?.signal);
+    options = readOptions("runJob", options, arguments[4]);
+    if (options.finishWithinMs) finishAtTermination(this.#claims);
+    const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options.signal).then(() => perform(claim, work));
+    await runAll(this.#claims, () => newRun(name, schedule, options), runOnce, options.signal);
   }
 
   /**
@@ -224,10 +231,11 @@ export class Client extends Values {
    */
   async runDue(name, schedule, options, work) {
     checkWork(work);
+    options = readOptions("runDue", options, arguments[4]);
     const claim = newRun(name, schedule, options, DUE_WAIT_MS);
     if (claim.finishWithinMs) finishAtTermination(this.#claims);
     try {
-      await this.#acquire(claim, options?.signal);
+      await this.#acquire(claim, options.signal);
     } catch (error) {
       if (claim.error?.reason === "JOB_NOT_DUE") return false;
       throw error;
@@ -241,14 +249,16 @@ export class Client extends Values {
    * @param {string} name
    * @param {GroupOptions} [options]
    */
-  group(name, { shards = 0, value, maxShards, finishWithinMs, settleAfterMs, returnWithinMs } = {}) {
+  group(name, options) {
+    options = readOptions("group", options, arguments[2]);
+    const { shards = 0, value = "", maxShards, finishWithinMs, settleAfterMs, returnWithinMs } = options;
     checkName(name);
     const times = {
       finishWithin: groupTime("finishWithinMs", finishWithinMs, 86_400_000),
       settleAfter: groupTime("settleAfterMs", settleAfterMs, 3_600_000),
       returnWithin: groupTime("returnWithinMs", returnWithinMs, 3_600_000),
     };
-    return new Group({ name, shards, maxShards, ...times }, encodeValue(value, REPLICA_BYTES_MAX), {
+    return new Group({ name, shards, maxShards, ...times }, toBase64(value, REPLICA_BYTES_MAX), {
       claims: this.#claims,
       get: () => this.#call("GroupService/GetGroup", { name }),
       follow: (read, options) => this.#follow(`observe-group/${encodeURIComponent(name)}`, read, options),
@@ -261,7 +271,8 @@ export class Client extends Values {
    * @returns {Promise<Leader | undefined>}
    */
   async leader(name) {
-    return toLeader((await this.#call("ElectionService/GetLeader", { name })).leader);
+    readOptions("leader", arguments[1]);
+    return toLeader((await this.#call("ElectionService/GetLeader", { name: toName("name", name) })).leader);
   }
 
   /**
@@ -271,7 +282,8 @@ export class Client extends Values {
    * @param {WatchOptions} [options]
    * @returns {AsyncGenerator<Leader | undefined, void>}
    */
-  async *observe(name, options = {}) {
+  async *observe(name, options) {
+    options = readOptions("observe", options, arguments[2]);
     checkName(name);
     yield* this.#follow(`observe/${encodeURIComponent(name)}`, leaders, options);
   }
@@ -300,7 +312,6 @@ export class Client extends Values {
    * @returns {AsyncGenerator<T, void>}
    */
   async *#follow(route, read, { signal, onCurrent = () => {} }, position) {
-    check(typeof onCurrent === "function", `onCurrent has the type ${typeof onCurrent}; use a function`);
     if (signal?.aborted || this.#claims.closed) return;
     const path = `/v1/${route}?namespace=${encodeURIComponent(this.#namespace)}`;
     const ending = new AbortController();
@@ -326,8 +337,11 @@ export class Client extends Values {
     signal?.addEventListener("abort", cancel);
     await claim.decided.fired;
     signal?.removeEventListener("abort", cancel);
+    const mayHaveWritten = claim.target === "key" && claim.asked > 0;
+    // Programs compare the error with the reason of their signal, so it cannot be a copy.
+    if (signal?.aborted && mayHaveWritten) Reflect.set(Object(signal.reason), "maybeApplied", true);
     signal?.throwIfAborted();
-    if (!claim.granted) throw claim.error;
+    if (!claim.granted) throw mayHaveWritten && claim.error ? asMaybeApplied(claim.error) : claim.error;
     return new Hold(claim);
   }
 
@@ -343,15 +357,10 @@ export class Client extends Values {
   }
 }
 
-/** @param {string} message */
-function warn(message) {
-  process.emitWarning(message, "SynodWarning");
-}
-
 /** @param {string} name */
 function checkName(name) {
-  const short = typeof name === "string" && name !== "" && Buffer.byteLength(name) <= NAME_BYTES_MAX;
-  check(short, `the name is "${String(name).slice(0, 80)}"; use a string of 1 to 256 characters`, "NAME_INVALID");
+  const short = toName("name", name) !== "" && Buffer.byteLength(name) <= NAME_BYTES_MAX;
+  check(short, `the name is "${name.slice(0, 80)}"; use a string of 1 to 256 characters`, "NAME_INVALID");
 }
 
 /**
@@ -366,65 +375,57 @@ function newClaim(name, request, waitMs = Infinity) {
 
 /**
  * @param {string} name
- * @param {LockOptions} [options]
+ * @param {LockOptions} options
  */
-function newLock(name, { waitMs, shared, permits } = {}) {
+function newLock(name, { waitMs, shared = false, permits }) {
   const allowed = permits === undefined || (Number.isInteger(permits) && permits >= 1 && permits <= 65536);
   check(allowed, `permits is ${permits}; allowed: 1 to 65536`);
-  return newClaim(name, { lock: name, shared: Boolean(shared), permits }, waitMs);
+  return newClaim(name, { lock: name, shared, permits }, waitMs);
 }
 
 /**
- * The sidecar decides the order. The names are sorted only so that equal sets share a queue in the client.
+ * The sidecar decides the order. The names are sorted only to find the queue of the set in the client.
  * @param {readonly string[] | ReadonlySet<string>} names
- * @param {WaitOptions & { shared?: boolean }} [options]
+ * @param {WaitOptions & { shared?: boolean }} options
  */
-function newLockSet(names, { waitMs = Infinity, shared } = {}) {
-  check(Symbol.iterator in Object(names) && typeof names !== "string", `the names are "${names}"; use an array of names`);
-  const unique = [...new Set(names)].sort();
+function newLockSet(names, { waitMs = Infinity, shared = false }) {
+  const isList = Symbol.iterator in Object(names) && typeof names !== "string";
+  if (!isList) throw invalid(`the names are ${show(names)}; use an array of names`);
+  const unique = [...new Set(names)];
   unique.forEach(checkName);
+  unique.sort();
   check(unique.length >= 1 && unique.length <= LOCKS_MAX, `the set of locks has ${unique.length} names; allowed: 1 to 16`);
   checkWait(waitMs);
-  return new Claim(unique.join(), { locks: { names: unique }, shared: Boolean(shared) }, waitMs);
+  return new Claim(unique.join(), { locks: { names: unique }, shared }, waitMs);
 }
 
 /**
  * @param {string} name
- * @param {string | Uint8Array} [value]
- * @param {number} [waitMs]
+ * @param {string | Uint8Array} value
  */
-function newCampaign(name, value, waitMs) {
-  return newClaim(name, { election: name, value: encodeValue(value, CANDIDATE_BYTES_MAX) }, waitMs);
-}
-
-/**
- * @param {string | Uint8Array | undefined} value
- * @param {number} bytesMax
- */
-function encodeValue(value, bytesMax) {
-  const data = Buffer.from(value ?? "");
-  check(data.length <= bytesMax, `the value has ${data.length} bytes; allowed: ${bytesMax}`, "VALUE_TOO_LARGE");
-  return data.toString("base64");
+function toCampaign(name, value) {
+  return { election: name, value: toBase64(value, CANDIDATE_BYTES_MAX) };
 }
 
 /**
  * @param {string} name
  * @param {string} schedule
- * @param {JobOptions} [options]
+ * @param {JobOptions} options
  * @param {number} [waitMs]
  */
-function newRun(name, schedule, options = {}, waitMs) {
+function newRun(name, schedule, options, waitMs) {
   const { zone = "", catchUpMs, attempts = 1, timeLimitMs, retries = 0, finishWithinMs = 0 } = options;
   for (const [field, text] of Object.entries({ schedule, zone })) {
-    const short = typeof text === "string" && Buffer.byteLength(text) <= SCHEDULE_BYTES_MAX;
-    check(short, `${field} is "${String(text).slice(0, 80)}"; use a string of at most 1024 characters`);
+    checkType(field, text, "string");
+    const short = Buffer.byteLength(text) <= SCHEDULE_BYTES_MAX;
+    check(short, `${field} is "${text.slice(0, 80)}"; use a string of at most 1024 characters`);
   }
   check(Number.isInteger(attempts) && attempts >= 1 && attempts <= 100, `attempts is ${attempts}; allowed: 1 to 100`);
   check(Number.isInteger(retries) && retries >= 0 && retries <= 20, `retries is ${retries}; allowed: 0 to 20`);
-  const canFinish = typeof finishWithinMs === "number" && finishWithinMs >= 0 && finishWithinMs <= 86_400_000;
+  const canFinish = finishWithinMs >= 0 && finishWithinMs <= 86_400_000;
   check(canFinish, `finishWithinMs is ${finishWithinMs}; allowed: 0 to 86400000`);
   const [catchUp, timeLimit] = Object.entries({ catchUpMs, timeLimitMs }).map(([field, ms]) => {
-    const allowed = ms === undefined || (typeof ms === "number" && ms >= 0 && ms <= 1e12);
+    const allowed = ms === undefined || (ms >= 0 && ms <= 1e12);
     check(allowed, `${field} is ${ms}; use a number of milliseconds, or leave it out for the default`);
     return ms === undefined ? undefined : duration(ms);
   });

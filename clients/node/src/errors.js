@@ -1,3 +1,5 @@
+import { inspect } from "node:util";
+
 /** A call failed. */
 export class SynodError extends Error {
   /**
@@ -87,9 +89,48 @@ export function closed() {
 }
 
 /**
+ * Returns a copy that says that a write may have taken effect. Other calls may share the original.
+ * @param {SynodError} error
+ */
+export function asMaybeApplied({ constructor, message, reason, unavailable, cause }) {
+  return new /** @type {typeof SynodError} */ (constructor)(message, reason, { maybeApplied: true, unavailable, cause });
+}
+
+/** @param {string} message */
+export function invalid(message, reason = "ARGUMENT_INVALID") {
+  return new SynodError(message, reason);
+}
+
+/**
  * @param {boolean} condition
  * @param {string} message
+ * @param {string} [reason]
  */
-export function check(condition, message, reason = "ARGUMENT_INVALID") {
-  if (!condition) throw new SynodError(message, reason);
+export function check(condition, message, reason) {
+  if (!condition) throw invalid(message, reason);
+}
+
+/**
+ * @param {string} what
+ * @param {any} value
+ * @param {string} type a result of typeof, "array" or "AbortSignal"
+ * @param {string} [reason]
+ */
+export function checkType(what, value, type, reason) {
+  // Test frameworks and polyfills have their own class of signals.
+  const isSignal = type === "AbortSignal" && typeof value?.aborted === "boolean" && value.addEventListener;
+  if (!isSignal && type !== (Array.isArray(value) ? "array" : value === null ? "null" : typeof value)) {
+    throw invalid(`${what} is ${show(value)}; use ${/^[aeiou]/i.test(type) ? "an" : "a"} ${type}`, reason);
+  }
+  if (type === "string" && /\p{Surrogate}/u.test(value)) {
+    throw invalid(`${what} has half of a surrogate pair, which UTF-8 cannot store; use toWellFormed()`, reason);
+  }
+}
+
+/**
+ * Returns a short text for any wrong argument.
+ * @param {unknown} value
+ */
+export function show(value) {
+  return inspect(value, { depth: 0, maxArrayLength: 3, maxStringLength: 80, breakLength: Infinity }).slice(0, 120);
 }

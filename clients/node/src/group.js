@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { checkWork } from "./block.js";
-import { check } from "./errors.js";
+import { isBytes } from "./data.js";
+import { check, show } from "./errors.js";
 import { Membership } from "./membership.js";
 import { crc32 } from "./names.js";
+import { readOptions } from "./options.js";
 import { duration } from "./session.js";
 
 /** @import { WatchOptions } from "./client.js" */
@@ -38,7 +40,7 @@ const SHARDS_MAX = 1024;
  */
 export function groupTime(option, ms, limit) {
   if (ms === undefined) return undefined;
-  check(typeof ms === "number" && ms >= 0 && ms <= limit, `${option} is ${ms}; allowed: 0 to ${limit}`);
+  check(ms >= 0 && ms <= limit, `${option} is ${ms}; allowed: 0 to ${limit}`);
   return duration(ms);
 }
 
@@ -86,6 +88,7 @@ export class Group {
    */
   async run(work) {
     checkWork(work);
+    readOptions("group.run", arguments[1]);
     check(this.shards > 0, `the group "${this.name}" has no shards; pass shards to group(), or use join()`);
     this.#membership = new Membership(this.#client.claims, this.#spec, this.#value, work);
     await this.#membership.left;
@@ -96,6 +99,7 @@ export class Group {
    * joined, or has left before that, and rejects as `run` does.
    */
   async join() {
+    readOptions("group.join", arguments[0]);
     check(!this.shards, `the group "${this.name}" has shards, which need work; use run()`);
     this.#membership = new Membership(this.#client.claims, this.#spec, this.#value);
     await Promise.race([this.#membership.joined.fired, this.#membership.left]);
@@ -129,13 +133,14 @@ export class Group {
    */
   async owner(shard) {
     const last = (this.shards || SHARDS_MAX) - 1;
-    check(isBetween(shard, 0, last), `the shard is ${shard}; allowed: 0 to ${last}`);
+    check(isBetween(shard, 0, last), `the shard is ${show(shard)}; allowed: 0 to ${last}`);
     const { shards, replicas } = toView((await this.#client.get()).group);
     return ownersOf(replicas, this.shards || shards).get(shard);
   }
 
   /** Returns the live replicas, sorted by identity. */
   async replicas() {
+    readOptions("group.replicas", arguments[0]);
     return toView((await this.#client.get()).group).replicas;
   }
 
@@ -144,8 +149,8 @@ export class Group {
    * @param {WatchOptions} [options]
    * @returns {AsyncGenerator<GroupView, void>}
    */
-  async *watch(options = {}) {
-    yield* this.#client.follow((messages) => this.#views(messages), options);
+  async *watch(options) {
+    yield* this.#client.follow((messages) => this.#views(messages), readOptions("watch", options, arguments[1]));
   }
 
   /** @param {AsyncIterable<any>} messages */
@@ -162,7 +167,7 @@ export class Group {
 
 /** @param {string | Uint8Array} key */
 function checksum(key) {
-  check(typeof key === "string" || ArrayBuffer.isView(key), `the key has the type ${typeof key}; use a string`);
+  check(typeof key === "string" || isBytes(key), `the key has the type ${typeof key}; use a string or a Uint8Array`);
   return crc32(key);
 }
 

@@ -3,16 +3,17 @@ import { LockLost, SynodError } from "./errors.js";
 
 /** @import { Claim } from "./claim.js" */
 
+/**
+ * A fence whose token is a string, so that it survives JSON.
+ * @typedef {{ name: string, token: string, kind: "lock" | "election" }} PortableFence
+ */
+
 /** @type {WeakMap<Grant, Claim>} */
 const claims = new WeakMap();
 
-/**
- * Returns the secret key of the session in which a hold was granted.
- * @param {Grant} grant
- */
-export function sessionKeyOf(grant) {
-  grant.ensureHeld();
-  return claims.get(grant)?.session?.key();
+/** @param {Grant} grant */
+export function claimOf(grant) {
+  return /** @type {Claim} */ (claims.get(grant));
 }
 
 /** What all holds share: a lock, a leadership, a set of locks and a bound key. */
@@ -68,11 +69,11 @@ export class Grant {
   /** Releases the hold at the end of `await using`, and throws a LockLost if it was lost before. */
   async [Symbol.asyncDispose]() {
     await this.release();
-    this.signal.throwIfAborted();
+    if (this.signal.aborted) throw this.#claim.writes.report(this.signal.reason);
   }
 }
 
-/** A granted lock or leadership. An object with only its `name`, `kind` and `token` is a fence for other processes. */
+/** A granted lock or leadership. */
 export class Hold extends Grant {
   /**
    * Only the client creates holds.
@@ -90,6 +91,14 @@ export class Hold extends Grant {
      */
     this.token = claim.token;
   }
+
+  /**
+   * What another process passes as `whileHeld`. It can be sent as JSON.
+   * @returns {PortableFence}
+   */
+  get fence() {
+    return { name: this.name, token: `${this.token}`, kind: this.kind };
+  }
 }
 
 /** The hold of several locks. It is lost as soon as one of them is; the others stay taken until it is released. */
@@ -106,6 +115,14 @@ export class LockSet extends Grant {
      * @type {ReadonlyMap<string, bigint>}
      */
     this.tokens = new Map(Object.entries(claim.grant.fencingTokens).map(([name, token]) => [name, BigInt(token)]));
+  }
+
+  /**
+   * What another process passes as `whileHeld`. It can be sent as JSON.
+   * @returns {PortableFence[]}
+   */
+  get fence() {
+    return [...this.tokens].map(([name, token]) => ({ name, token: `${token}`, kind: "lock" }));
   }
 }
 

@@ -22,6 +22,8 @@ const BURST = 128;
 const CLOSE_MS = 2000;
 /** A new session waits for the disks of the members. */
 const OPEN_MS = 30_000;
+/** A key that ends for these reasons had been stored, even if it was not granted. */
+export const CHANGED = ["REPLACED", "DELETED"];
 
 /**
  * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
@@ -117,6 +119,7 @@ export class Session {
     const wait = leftMs === Infinity ? undefined : duration(leftMs);
     claim.session = this;
     claim.id = ++this.#lastId;
+    claim.asked++;
     this.claims.set(claim.id, claim);
     const request = claim.target === "group" && !this.#hasGroupTimes ? withoutTimes(claim.request) : claim.request;
     this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl } });
@@ -248,6 +251,7 @@ export class Session {
       this.#lose(known, fromSidecar(ended));
       this.adjustRef();
     } else if (ended && known) {
+      if (!CHANGED.includes(ended.reason)) known.asked--;
       this.#detach(known);
       this.#listener.refused(known, fromSidecar(ended));
     }

@@ -2,12 +2,14 @@ import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { Client } from "./client.js";
+import { readOptions } from "./options.js";
 
 /**
  * Starts a real member for tests. It ends with `stop()`, or with this process. The program is `SYNODCTL`, or else
  * `synodctl` on the PATH.
  */
 export async function startSidecar() {
+  readOptions("startSidecar", arguments[0]);
   const program = process.env.SYNODCTL || "synodctl";
   const child = spawn(program, ["dev", "--for-test"], { stdio: ["pipe", "pipe", "inherit"] });
   const exited = new Promise((resolve) => child.on("close", resolve));
@@ -38,7 +40,8 @@ export async function startSidecar() {
      * @param {import("./client.js").ClientOptions} [options]
      */
     client(options) {
-      const client = new Client({ endpoint: httpEndpoint, namespace: `test-${randomUUID()}`, ...options });
+      const given = readOptions("new Client", options, arguments[1]);
+      const client = new Client({ endpoint: httpEndpoint, namespace: `test-${randomUUID()}`, ...given });
       clients.push(client);
       return client;
     },

@@ -1,86 +1,69 @@
-import { check } from "./errors.js";
-import { Grant, LockSet, sessionKeyOf } from "./hold.js";
+import { toBase64, toName, toNumber } from "./data.js";
+import { check, checkType, invalid, show } from "./errors.js";
+import { claimOf, Grant } from "./hold.js";
+import { readOptions } from "./options.js";
 
-/** @import { Change, Condition, Conditions, Entry, Operation, Result } from "./values.js" */
+/** @import { Change, Condition, Entry, Operation, Result, Value } from "./values.js" */
 
-const VALUE_BYTES_MAX = 1 << 20;
 /** @type {Record<string, string>} */
 const RELATIONS = { "==": "RELATION_EQUAL", "!=": "RELATION_NOT_EQUAL", "<": "RELATION_LESS", ">": "RELATION_GREATER" };
 
 /**
- * The HTTP port would refuse a much larger value with another reason.
- * @param {string | Uint8Array} value
- */
-export function toData(value) {
-  check(typeof value === "string" || (typeof value === "object" && value !== null), `the value is ${value}; use a string or bytes`);
-  const data = Buffer.from(value);
-  check(data.length <= VALUE_BYTES_MAX, `the value has ${data.length} bytes; allowed: ${VALUE_BYTES_MAX}`, "VALUE_TOO_LARGE");
-  return data;
-}
-
-/**
- * @param {string} name
- * @param {bigint | number} number
- */
-export function toNumber(name, number, greatest = 2n ** 63n - 1n) {
-  const allowed = (typeof number === "bigint" || Number.isSafeInteger(number)) && number >= 0 && number <= greatest;
-  check(allowed, `${name} is ${number}; allowed: 0 to ${greatest}`);
-  return `${number}`;
-}
-
-/**
- * A range without a string would mean all keys.
  * @param {"key" | "prefix"} kind
  * @param {string} name
  */
 export function toRange(kind, name) {
-  check(typeof name === "string", `the ${kind} is ${name}; use a string`, "NAME_INVALID");
-  return { range: { [kind]: name } };
-}
-
-/** @param {Conditions} conditions */
-export function toFields({ ifRevision, whileHeld }) {
-  const fences = [whileHeld ?? []].flat().flatMap((fence) => {
-    if (fence instanceof Grant) fence.ensureHeld();
-    if (fence instanceof LockSet) return [...fence.tokens].map(([name, token]) => toFence(name, token));
-    check(fence?.token !== undefined, "whileHeld has no token; use a hold, a set of locks, or { name, token }");
-    return [toFence(fence.name, fence.token, fence.kind)];
-  });
-  return { ifModRevision: ifRevision?.toString(), fences };
-}
-
-/**
- * @param {string} name
- * @param {bigint} token
- */
-function toFence(name, token, kind = "lock") {
-  return { kind: `CLAIM_KIND_${kind.toUpperCase()}`, name, fencingToken: `${token}` };
+  return { range: { [kind]: toName(kind, name) } };
 }
 
 /** @param {Condition} condition */
 export function toCompare(condition) {
+  checkType("a condition", condition, "object");
   const { key, is = "==", ...given } = /** @type {any} */ (condition);
-  check(Object.hasOwn(RELATIONS, is), `the relation is "${is}"; allowed: ==, !=, < and >`);
+  toName("key", key);
+  check(typeof is === "string" && Object.hasOwn(RELATIONS, is), `the relation is ${show(is)}; allowed: ==, !=, < and >`);
   const [field, ...others] = Object.keys(given);
   const known = ["revision", "createRevision", "version", "value", "exists"].includes(field) && !others.length;
   check(known, `the condition on "${key}" needs exactly one of revision, createRevision, version, value and exists`);
-  if (field === "exists") return { key, exists: given.exists };
-  const operand = field === "value" ? toData(given.value).toString("base64") : toNumber(field, given[field]);
+  if (field === "exists") {
+    check(is === "==", `the condition on "${key}" has is beside exists; use only exists, with true or false`);
+    checkType("exists", given.exists, "boolean");
+    return { key, exists: given.exists };
+  }
+  const operand = field === "value" ? toBase64(given.value) : toNumber(field, given[field]);
   return { key, relation: RELATIONS[is], [field === "revision" ? "modRevision" : field]: operand };
 }
 
 /** @param {Operation} operation */
 export function toOperation(operation) {
-  const kinds = ["put", "delete", "deletePrefix", "get", "list"].filter((kind) => kind in operation);
-  check(kinds.length === 1, "an operation needs exactly one of put, delete, deletePrefix, get and list");
-  if ("delete" in operation) return { delete: toRange("key", operation.delete) };
-  if ("deletePrefix" in operation) return { delete: toRange("prefix", operation.deletePrefix) };
-  if ("get" in operation) return { read: toRange("key", operation.get) };
-  if ("list" in operation) {
-    return { read: { ...toRange("prefix", operation.list), limit: toNumber("limit", operation.limit ?? 0, 2n ** 31n - 1n) } };
-  }
-  const boundSessionId = operation.boundTo && sessionKeyOf(operation.boundTo);
-  return { put: { key: operation.put, value: toData(operation.value).toString("base64"), boundSessionId } };
+  checkType("an operation", operation, "object");
+  const [kind, ...others] = ["put", "delete", "deletePrefix", "get", "list"].filter((kind) => kind in operation);
+  check(Boolean(kind) && !others.length, "an operation needs exactly one of put, delete, deletePrefix, get and list");
+  const { [kind]: name, value, boundTo, limit = 0 } = readOptions(`the operation ${kind}`, /** @type {any} */ (operation));
+  if (kind === "delete") return { delete: toRange("key", name) };
+  if (kind === "deletePrefix") return { delete: toRange("prefix", name) };
+  if (kind === "get") return { read: toRange("key", name) };
+  if (kind === "list") return { read: { ...toRange("prefix", name), limit: toNumber("limit", limit, 2n ** 31n - 1n) } };
+  const boundSessionId = boundTo === undefined ? undefined : sessionKeyOf(boundTo);
+  return { put: { key: toName("key", name), value: toBase64(value), boundSessionId } };
+}
+
+/**
+ * Returns the secret key of the session in which a hold was granted.
+ * @param {unknown} grant
+ */
+function sessionKeyOf(grant) {
+  if (!(grant instanceof Grant)) throw invalid(`boundTo is ${show(grant)}; use a hold`);
+  grant.ensureHeld();
+  return claimOf(grant).session?.key();
+}
+
+/**
+ * @param {{ value: string, modRevision: string }} stored
+ * @returns {Value}
+ */
+export function toValue({ value, modRevision }) {
+  return { data: Buffer.from(value, "base64"), revision: BigInt(modRevision) };
 }
 
 /**

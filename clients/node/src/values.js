@@ -1,9 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { check, RevisionCompacted, SynodError } from "./errors.js";
-import { toChange, toCompare, toData, toEntry, toFields, toNumber, toOperation, toRange, toResult } from "./transaction.js";
+import { enclosingBlocks } from "./block.js";
+import { toBase64, toData, toName, toNumber } from "./data.js";
+import { checkType, RevisionCompacted, SynodError } from "./errors.js";
+import { Fencing } from "./fences.js";
+import { readOptions } from "./options.js";
+import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
+import { readBatches, views } from "./watch.js";
 
+/** @import { Candidate } from "./candidate.js" */
 /** @import { WatchOptions } from "./client.js" */
-/** @import { Grant, Hold, LockSet } from "./hold.js" */
+/** @import { Grant, Hold, LockSet, PortableFence } from "./hold.js" */
+/** @import { Filled } from "./overloads.js" */
 
 const PAGE_KEYS = 1000;
 /** The range of the longest pause between two attempts of an update. */
@@ -24,10 +31,29 @@ const PAUSE_MS_MAX = 250;
  * @typedef {{ key: string, revision: bigint, entry: Entry | undefined }} Change
  */
 /**
+ * All changes of one revision under a prefix.
+ * @typedef {{ revision: bigint, changes: Change[] }} Batch
+ */
+/**
  * A fencing token with the name of its lock or election, for example from another process.
  * @typedef {{ name: string, token: bigint, kind?: "lock" | "election" }} Fence
  */
-/** @typedef {Hold | LockSet | Fence | (Hold | LockSet | Fence)[]} Fences */
+/**
+ * A candidate stands for the leadership that it has when the call begins. On a standby, the code of the error is NOT_LEADER.
+ * @typedef {Hold | LockSet | Candidate | Fence | PortableFence | (Hold | LockSet | Candidate | Fence | PortableFence)[]} Fences
+ */
+/** @typedef {{ whileHeld?: Fences }} FenceOptions */
+/**
+ * @typedef {object} ReadOptions
+ * @property {bigint} [atRevision] an earlier revision; if its history is gone, the error is a RevisionCompacted
+ */
+/** @typedef {ReadOptions & { size?: number }} PageOptions */
+/**
+ * @typedef {object} ChangeOptions
+ * @property {bigint} [fromRevision] after `list`, pass its revision + 1n; by default, the changes begin when the loop does
+ * @property {AbortSignal} [signal] ends the loop
+ */
+/** @typedef {(data: Buffer | undefined) => string | Uint8Array | Promise<string | Uint8Array>} Update */
 /**
  * @typedef {object} Conditions
  * @property {bigint} [ifRevision] the revision that the key must have, 0n if it must not exist
@@ -80,10 +106,12 @@ export class Values {
   /**
    * Returns the value of a key, or undefined if the key does not exist.
    * @param {string} key
-   * @param {{ atRevision?: bigint }} [options] an earlier revision; if its history is gone, the error is a RevisionCompacted
+   * @param {ReadOptions} [options]
+   * @returns {Promise<Value | undefined>}
    */
-  async get(key, { atRevision = 0n } = {}) {
-    const request = { key, atRevision: toNumber("atRevision", atRevision) };
+  async get(key, options) {
+    const { atRevision = 0n } = readOptions("get", options, arguments[2]);
+    const request = { key: toName("key", key), atRevision: toNumber("atRevision", atRevision) };
     const { found, value } = await this.#client.call("ValueService/GetValue", request);
     return found ? toValue(value) : undefined;
   }
@@ -93,6 +121,7 @@ export class Values {
    * @param {string} [prefix]
    */
   async keys(prefix = "") {
+    readOptions("keys", arguments[1]);
     const { entries } = await this.#list({ ...listRequest(prefix ?? "", PAGE_KEYS, 0n), keysOnly: true });
     return entries.map(({ key }) => key);
   }
@@ -100,9 +129,11 @@ export class Values {
   /**
    * Returns all keys with a prefix and their values, at one revision: by default the newest.
    * @param {string} [prefix]
-   * @param {{ atRevision?: bigint }} [options]
+   * @param {ReadOptions} [options]
+   * @returns {Promise<Listing>}
    */
-  async list(prefix = "", { atRevision = 0n } = {}) {
+  async list(prefix = "", options) {
+    const { atRevision = 0n } = readOptions("list", options, arguments[2]);
     return this.#list(listRequest(prefix, 0, atRevision));
   }
 
@@ -110,10 +141,11 @@ export class Values {
    * Like `list`, in pages of at most `size` keys and about 1 MiB, which are read one by one. It throws a
    * RevisionCompacted if the history of their revision is gone before the last page.
    * @param {string} [prefix]
-   * @param {{ size?: number, atRevision?: bigint }} [options]
+   * @param {PageOptions} [options]
    * @returns {AsyncGenerator<Listing, void>}
    */
-  async *pages(prefix = "", { size = 0, atRevision = 0n } = {}) {
+  async *pages(prefix = "", options) {
+    const { size = 0, atRevision = 0n } = readOptions("pages", options, arguments[2]);
     yield* this.#pages(listRequest(prefix, size, atRevision));
   }
 
@@ -122,10 +154,12 @@ export class Values {
    * @param {string} key
    * @param {string | Uint8Array} value
    * @param {Conditions} [conditions]
+   * @returns {Promise<bigint>}
    */
-  async put(key, value, conditions = {}) {
-    const request = { key, value: toData(value).toString("base64"), ...toFields(conditions) };
-    return BigInt((await this.#write("PutValue", request)).revision);
+  async put(key, value, conditions) {
+    const { ifRevision, whileHeld } = readOptions("put", conditions, arguments[3]);
+    const request = { ...keyRequest(key, ifRevision), value: toBase64(value) };
+    return BigInt((await this.#write("PutValue", request, new Fencing(whileHeld))).revision);
   }
 
   /**
@@ -134,18 +168,21 @@ export class Values {
    * the timeout, the code of the error is REVISION_MISMATCH. At most one result is stored, and after an error none,
    * unless the error has `maybeApplied`.
    * @param {string} key
-   * @param {(data: Buffer | undefined) => string | Uint8Array | Promise<string | Uint8Array>} change
-   * @param {{ whileHeld?: Fences }} [conditions]
+   * @param {Update} change
+   * @param {FenceOptions} [conditions]
    * @returns {Promise<Value>}
    */
-  async update(key, change, { whileHeld } = {}) {
-    check(typeof change === "function", `change has the type ${typeof change}; use a function`);
+  async update(key, change, conditions) {
+    toName("key", key);
+    checkType("change", change, "function");
+    const fencing = new Fencing(readOptions("update", conditions, arguments[3]).whileHeld);
     const deadline = performance.now() + this.#client.timeoutMs;
     for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
       const current = await this.get(key);
       const data = toData(await change(current?.data));
       try {
-        return { data, revision: await this.put(key, data, { ifRevision: current?.revision ?? 0n, whileHeld }) };
+        const request = { ...keyRequest(key, current?.revision ?? 0n), value: data.toString("base64") };
+        return { data, revision: BigInt((await this.#write("PutValue", request, fencing)).revision) };
       } catch (error) {
         const wasChanged = error instanceof SynodError && error.reason === "REVISION_MISMATCH" && !error.maybeApplied;
         if (!wasChanged || performance.now() >= deadline) throw error;
@@ -160,18 +197,20 @@ export class Values {
    * @param {Conditions} [conditions]
    * @returns {Promise<boolean>}
    */
-  async delete(key, conditions = {}) {
-    return (await this.#write("DeleteValue", { key, ...toFields(conditions) })).deleted;
+  async delete(key, conditions) {
+    const { ifRevision, whileHeld } = readOptions("delete", conditions, arguments[2]);
+    return (await this.#write("DeleteValue", keyRequest(key, ifRevision), new Fencing(whileHeld))).deleted;
   }
 
   /**
    * Deletes all keys with a prefix at one revision, and returns their number.
    * @param {string} prefix
-   * @param {{ whileHeld?: Fences }} [conditions]
+   * @param {FenceOptions} [conditions]
    * @returns {Promise<number>}
    */
-  async deletePrefix(prefix, { whileHeld } = {}) {
-    return (await this.#write("DeleteRange", { ...toRange("prefix", prefix), ...toFields({ whileHeld }) })).deleted;
+  async deletePrefix(prefix, conditions) {
+    const { whileHeld } = readOptions("deletePrefix", conditions, arguments[2]);
+    return (await this.#write("DeleteRange", toRange("prefix", prefix), new Fencing(whileHeld))).deleted;
   }
 
   /**
@@ -179,12 +218,13 @@ export class Values {
    * @param {Transaction} transaction
    * @returns {Promise<CommitResult>}
    */
-  async commit({ when = [], then = [], otherwise = [], whileHeld, ...unknown }) {
-    // A misspelt condition must not become no condition.
-    const fields = Object.keys(unknown);
-    check(!fields.length, `the transaction has ${fields}; allowed: when, then, otherwise and whileHeld`);
-    const request = { compares: when.map(toCompare), success: then.map(toOperation), failure: otherwise.map(toOperation) };
-    const { succeeded, results, revision } = await this.#write("Commit", { ...request, ...toFields({ whileHeld }) });
+  async commit(transaction) {
+    checkType("the transaction", transaction, "object");
+    const { when = [], then = [], otherwise = [], whileHeld } = readOptions("commit", transaction, arguments[1]);
+    // Unlike map, Array.from does not skip the holes of an array.
+    const [success, failure] = [then, otherwise].map((operations) => Array.from(operations, toOperation));
+    const request = { compares: Array.from(when, toCompare), success, failure };
+    const { succeeded, results, revision } = await this.#write("Commit", request, new Fencing(whileHeld));
     return { succeeded, results: results.map(toResult), revision: BigInt(revision) };
   }
 
@@ -195,36 +235,51 @@ export class Values {
    * @param {WatchOptions} [options]
    * @returns {AsyncGenerator<Map<string, Value>, void>}
    */
-  async *watch(prefix = "", options = {}) {
-    yield* this.#client.follow(`watch/${encodeURIComponent(prefix)}`, views, options);
+  async *watch(prefix = "", options) {
+    yield* this.#client.follow(routeOf("watch", prefix), views, readOptions("watch", options, arguments[2]));
   }
 
   /**
-   * Yields each change under a prefix once and in order, also after an outage, until the signal aborts or the client is
-   * closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
+   * Yields the changes under a prefix once and in order, in one batch for each revision, also after an outage, until the
+   * signal aborts or the client is closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
+   * @template O
    * @param {string} [prefix]
-   * @param {{ fromRevision?: bigint, signal?: AbortSignal }} [options] after `list`, pass its revision + 1n; by default,
-   *   it begins when the loop does
+   * @param {Filled<O, ChangeOptions>} [options]
+   * @returns {AsyncGenerator<Batch, void>}
+   */
+  async *batches(prefix = "", options) {
+    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]));
+  }
+
+  /**
+   * Like `batches`, but it yields each change by itself, and so does not show where a transaction ends.
+   * @param {string} [prefix]
+   * @param {ChangeOptions} [options]
    * @returns {AsyncGenerator<Change, void>}
    */
-  async *changes(prefix = "", { fromRevision = 0n, signal } = {}) {
-    let position = BigInt(toNumber("fromRevision", fromRevision));
-    /** @param {AsyncIterable<any>} messages */
-    async function* read(messages) {
-      for await (const { changes, revision } of messages) {
-        if (BigInt(revision) >= position) position = BigInt(revision) + 1n;
-        for (const event of changes?.events ?? []) yield toChange(event);
-      }
-    }
-    yield* this.#client.follow(`changes/${encodeURIComponent(prefix)}`, read, { signal }, () => position);
+  async *changes(prefix = "", options) {
+    for await (const { changes } of this.#batches(prefix, readOptions("changes", options, arguments[2]))) yield* changes;
+  }
+
+  /**
+   * @param {string} prefix
+   * @param {ChangeOptions} options
+   */
+  #batches(prefix, { fromRevision = 0n, signal }) {
+    const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
+    const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
+    return this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
   }
 
   /**
    * @param {string} method
    * @param {object} request
+   * @param {Fencing} fencing
    */
-  #write(method, request) {
-    return this.#client.call(`ValueService/${method}`, request, { writes: true });
+  #write(method, request, fencing) {
+    const write = this.#client.call(`ValueService/${method}`, { ...request, fences: fencing.forRequest() }, { writes: true });
+    for (const { writes } of [...enclosingBlocks(), ...fencing.claims]) writes.add(write);
+    return write;
   }
 
   /**
@@ -270,23 +325,17 @@ function listRequest(prefix, size, atRevision) {
 }
 
 /**
- * @param {{ value: string, modRevision: string }} stored
- * @returns {Value}
+ * @param {string} key
+ * @param {bigint} [ifRevision]
  */
-function toValue({ value, modRevision }) {
-  return { data: Buffer.from(value, "base64"), revision: BigInt(modRevision) };
+function keyRequest(key, ifRevision) {
+  return { key: toName("key", key), ifModRevision: ifRevision === undefined ? undefined : toNumber("ifRevision", ifRevision) };
 }
 
-/** @param {AsyncIterable<any>} messages */
-async function* views(messages) {
-  /** @type {Map<string, Value>} */
-  const view = new Map();
-  for await (const { snapshot, changes } of messages) {
-    for (const stored of snapshot?.values ?? []) view.set(stored.key, toValue(stored));
-    for (const { put, deletion } of changes?.events ?? []) {
-      if (put) view.set(put.key, toValue(put));
-      if (deletion) view.delete(deletion.key);
-    }
-    if (changes || (snapshot && !snapshot.more)) yield new Map(view);
-  }
+/**
+ * @param {string} stream
+ * @param {string} prefix
+ */
+function routeOf(stream, prefix) {
+  return `${stream}/${encodeURIComponent(toName("prefix", prefix))}`;
 }

@@ -14,7 +14,7 @@ export function event() {
 
 /** @param {number} waitMs */
 export function checkWait(waitMs) {
-  const allowed = typeof waitMs === "number" && waitMs >= 0 && (waitMs <= WAIT_MS_MAX || waitMs === Infinity);
+  const allowed = waitMs >= 0 && (waitMs <= WAIT_MS_MAX || waitMs === Infinity);
   check(allowed, `waitMs is ${waitMs}; use a number of milliseconds, or leave it out for no limit`);
 }
 

@@ -1,6 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isTemporary } from "./errors.js";
+import { isTemporary, RevisionCompacted } from "./errors.js";
 import { RETRY_MS } from "./sidecar.js";
+import { toChange, toValue } from "./transaction.js";
+
+/** @import { Batch, Value } from "./values.js" */
 
 /**
  * Yields the states that `read` finds in a stream, and opens the stream again after each temporary error. The timeout
@@ -50,6 +53,43 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, log, pos
       log(`The watch of ${path} is not current, and will connect again. ${error.message}`);
     }
     await sleep(RETRY_MS);
+  }
+}
+
+/** @param {AsyncIterable<any>} messages */
+export async function* views(messages) {
+  /** @type {Map<string, Value>} */
+  const view = new Map();
+  for await (const { snapshot, changes } of messages) {
+    for (const stored of snapshot?.values ?? []) view.set(stored.key, toValue(stored));
+    for (const { put, deletion } of changes?.events ?? []) {
+      if (put) view.set(put.key, toValue(put));
+      if (deletion) view.delete(deletion.key);
+    }
+    if (changes || (snapshot && !snapshot.more)) yield new Map(view);
+  }
+}
+
+/**
+ * Yields the changes of each revision, and keeps the position at which the next stream must begin.
+ * @param {AsyncIterable<any>} messages
+ * @param {{ next: bigint, clusterId: string }} position
+ */
+export async function* readBatches(messages, position) {
+  for await (const { created, changes, revision } of messages) {
+    // Older sidecars send no id.
+    if (created?.clusterId && (position.clusterId ||= created.clusterId) !== created.clusterId) {
+      const message = "The cluster was created again, so its revisions have another meaning. List the values again, and continue from there.";
+      throw new RevisionCompacted(message, "REVISION_COMPACTED");
+    }
+    /** @type {Batch[]} */
+    const batches = [];
+    for (const change of changes?.events.map(toChange) ?? []) {
+      if (batches.at(-1)?.revision !== change.revision) batches.push({ revision: change.revision, changes: [] });
+      batches.at(-1)?.changes.push(change);
+    }
+    yield* batches;
+    if (BigInt(revision) >= position.next) position.next = BigInt(revision) + 1n;
   }
 }
 

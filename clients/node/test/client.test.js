@@ -10,6 +10,7 @@ import "./jobs.js";
 import "./groups.js";
 import "./watches.js";
 import "./values.js";
+import "./mistakes.js";
 import "./startup.js";
 
 test("a lock excludes others until its work ends", async () => {

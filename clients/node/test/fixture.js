@@ -52,6 +52,8 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
   const proxy = {
     down: false,
     refused: 0,
+    /** Is called when a new connection has sent its first bytes. */
+    onRequest: undefined,
     cut: () => pairs.splice(0).flat().forEach((socket) => socket.destroy()),
     silence: () => pairs.flat().forEach((socket) => socket.unpipe()),
   };
@@ -63,6 +65,7 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
     const far = connect(target.split(":")[1], "127.0.0.1");
     near.on("error", () => {}).pipe(far).on("error", () => {}).pipe(near);
     pairs.push([near, far]);
+    near.once("data", () => proxy.onRequest?.());
   });
   t.after(proxy.cut);
   proxy.endpoint = endpoint;

@@ -1,0 +1,195 @@
+// The one place where the options of all calls are checked. JavaScript would ignore each mistake in them.
+import { isPromise } from "node:util/types";
+import { check, checkType, invalid, show } from "./errors.js";
+
+const WAIT = ["waitMs", "signal"];
+const LOCK = [...WAIT, "shared", "permits"];
+const JOB = ["zone", "catchUpMs", "attempts", "retries", "timeLimitMs", "finishWithinMs", "signal"];
+const WATCH = ["signal", "onCurrent"];
+const CHANGES = ["fromRevision", "signal"];
+
+/**
+ * The options of each call. A call that is missing here has none.
+ * @type {Record<string, string[]>}
+ */
+const OPTIONS = {
+  "new Client": ["endpoint", "namespace", "tokenFile", "identity", "ttlMs", "timeoutMs", "log"],
+  lock: LOCK,
+  withLock: LOCK,
+  lockAll: [...WAIT, "shared"],
+  withLocks: [...WAIT, "shared"],
+  bind: WAIT,
+  lead: [...WAIT, "value"],
+  candidate: ["value", "onError"],
+  waitUntilElected: WAIT,
+  whileLeading: WAIT,
+  runJob: JOB,
+  runDue: JOB,
+  group: ["shards", "value", "maxShards", "finishWithinMs", "settleAfterMs", "returnWithinMs"],
+  observe: WATCH,
+  watch: WATCH,
+  changes: CHANGES,
+  batches: CHANGES,
+  get: ["atRevision"],
+  list: ["atRevision"],
+  pages: ["size", "atRevision"],
+  put: ["ifRevision", "whileHeld"],
+  delete: ["ifRevision", "whileHeld"],
+  update: ["whileHeld"],
+  deletePrefix: ["whileHeld"],
+  commit: ["when", "then", "otherwise", "whileHeld"],
+  "the operation put": ["put", "value", "boundTo"],
+  "the operation delete": ["delete"],
+  "the operation deletePrefix": ["deletePrefix"],
+  "the operation get": ["get"],
+  "the operation list": ["list", "limit"],
+};
+/** Programs for release 0.9.0 may pass empty guards and unknown options to all other calls, which only warn. */
+const STRICT = ["batches"];
+
+/** The types of options. The others are checked where they are converted. */
+const TYPES = {
+  string: ["endpoint", "namespace", "tokenFile", "identity", "zone"],
+  number: [
+    ...["ttlMs", "timeoutMs", "waitMs", "catchUpMs", "timeLimitMs", "finishWithinMs", "settleAfterMs", "returnWithinMs"],
+    ...["permits", "attempts", "retries", "shards", "maxShards"],
+  ],
+  boolean: ["shared"],
+  function: ["log", "onError", "onCurrent"],
+  array: ["when", "then", "otherwise"],
+  AbortSignal: ["signal"],
+};
+const TYPE_OF = new Map(Object.entries(TYPES).flatMap(([type, names]) => names.map((name) => [name, type])));
+/** Release 0.9.0 read these numbers from a string too. */
+const FROM_STRING = new Map(Object.entries({ ttlMs: Number, timeoutMs: Number, ifRevision: BigInt }));
+
+/**
+ * A guard is an option without which a call is weaker. Each has the empty forms that release 0.9.0 accepted.
+ * @type {Map<string, { empty: string[], advice: string }>}
+ */
+const GUARDS = new Map(Object.entries({
+  whileHeld: { empty: ["undefined", "null", "[]"], advice: "Pass a hold, or the candidate instead of candidate.hold" },
+  ifRevision: { empty: ["undefined", "null"], advice: "Pass a revision, or 0n if the key must not exist" },
+  when: { empty: ["undefined", "[]"], advice: "Pass at least one condition" },
+  boundTo: { empty: ["undefined", "null"], advice: "Pass a hold" },
+  atRevision: { empty: ["undefined"], advice: "Pass a revision" },
+  fromRevision: { empty: ["undefined"], advice: "Pass a revision" },
+}));
+/** Guards, also under their names in conditions, in other clients and in the native API. */
+const GUARD_NAMES = [
+  ...GUARDS.keys(),
+  ...["revision", "createRevision", "exists", "ifModRevision", "startRevision", "fence", "fences", "whileValid", "whileLeader"],
+].map(simplify);
+
+const PLACES_MAX = 10_000;
+/** @type {Set<string>} */
+const warned = new Set();
+
+/**
+ * Returns a copy of the options of a call, without the empty ones. Call it before the first `await`, so that a warning
+ * can name the place in the program.
+ * @template {object} T
+ * @param {string} call
+ * @param {T | undefined} given
+ * @param {unknown} [surplus] the argument after the last one
+ * @returns {T}
+ */
+export function readOptions(call, given, surplus) {
+  const known = OPTIONS[call] ?? [];
+  checkNames(call, given, known, known.length ? `Its options are ${known.join(", ")}.` : "It has no options.");
+  checkNames(call, surplus, [], "The call has one argument too many.");
+  /** @type {any} */
+  const options = {};
+  for (const name of known) {
+    const value = given && name in given ? readOption(call, name, Reflect.get(given, name)) : undefined;
+    if (value !== undefined) options[name] = value;
+  }
+  return options;
+}
+
+/**
+ * Warns once for each place in the program.
+ * @param {string} message
+ */
+export function warnOnce(message) {
+  const text = `${message} The call is ${place()}.`;
+  if (warned.has(text)) return;
+  if (warned.size >= PLACES_MAX) warned.clear();
+  warned.add(text);
+  warn(text);
+}
+
+/** @param {string} message */
+export function warn(message) {
+  process.emitWarning(message, "SynodWarning");
+}
+
+/**
+ * @param {string} call
+ * @param {any} given
+ * @param {string[]} known
+ * @param {string} advice
+ */
+function checkNames(call, given, known, advice) {
+  if (given === undefined) return;
+  if (!isOptions(given)) throw invalid(`${call} got ${show(given)} in the place of its options. ${advice}`);
+  for (const name in given) {
+    if (known.includes(name)) continue;
+    const meant = known.find((each) => simplify(each) === simplify(name));
+    check(!meant, `${call} has no option ${name}. Write ${meant}.`);
+    check(!GUARD_NAMES.includes(simplify(name)), `${call} cannot apply ${name} in this place. ${advice}`);
+    // Release 0.9.0 already refused unknown fields of a transaction.
+    check(!STRICT.includes(call) && call !== "commit", `${call} has no option ${name}. ${advice}`);
+    warnOnce(`${call} ignores the unknown option ${name}. ${advice}`);
+  }
+}
+
+/**
+ * A fence, a signal or a promise is an object too, but it belongs into an option, or must be awaited.
+ * @param {any} given
+ */
+function isOptions(given) {
+  if (typeof given !== "object" || given === null || Symbol.iterator in given || isPromise(given)) return false;
+  const isFence = "ensureHeld" in given || "isLeader" in given || ("name" in given && "token" in given);
+  return !isFence && !("aborted" in given);
+}
+
+/**
+ * @param {string} call
+ * @param {string} name
+ * @param {unknown} value
+ */
+function readOption(call, name, value) {
+  const guard = GUARDS.get(name);
+  const isMissing = value === undefined || value === null;
+  if (guard && (isMissing || (Array.isArray(value) && !value.length))) {
+    const message = `${name} of ${call} is ${show(value)}, and so has no effect. ${guard.advice}, or leave the option out.`;
+    check(!STRICT.includes(call) && guard.empty.includes(show(value)), message);
+    return warnOnce(message);
+  }
+  if (isMissing) return undefined;
+  const convert = FROM_STRING.get(name);
+  if (convert && typeof value === "string" && /^\d+$/.test(value)) {
+    warnOnce(`${name} of ${call} is a string. Convert it with ${convert.name}().`);
+    return convert(value);
+  }
+  const type = TYPE_OF.get(name);
+  if (type) checkType(name, value, type);
+  return value;
+}
+
+/** @param {string} name */
+function simplify(name) {
+  return name.toLowerCase().replace(/[^a-z]/g, "");
+}
+
+/** Returns the first frame of the stack outside this folder. In a bundle there is none, so all frames count. */
+function place() {
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, "stackTraceLimit", 20);
+  const lines = `${new Error().stack}`.split("\n");
+  Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  const frames = lines.map((line) => line.trim()).filter((line) => /:\d+:\d+\)?$/.test(line) && !/[( ]node:/.test(line));
+  const folder = frames[0]?.match(/\((.*[/\\])/)?.[1] ?? "";
+  return frames.find((frame) => !frame.includes(folder)) ?? (frames.join(", ") || "at an unknown place");
+}

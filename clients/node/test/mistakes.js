@@ -1,0 +1,111 @@
+// No mistake in a call is silent.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Client } from "@synod/client";
+import { sidecar, synod } from "./fixture.js";
+
+function collectWarnings(t) {
+  const warnings = [];
+  t.mock.method(process, "emitWarning", (message) => warnings.push(message));
+  return warnings;
+}
+
+test("a mistake that would drop a guard or change a value is refused, and nothing is written", async () => {
+  const [whileHeld, key, candidate] = [await synod.lock("a"), await synod.bind("bound", ""), synod.candidate("e")];
+  await synod.put("k", "1");
+  const before = await synod.list();
+  const then = [{ delete: "k" }];
+  for (const mistake of [
+    () => new Client("127.0.0.1:7404"),
+    () => new Client({ nameSpace: "a" }),
+    () => new Client({ identity: 1 }),
+    () => synod.lock("b", 5000),
+    () => synod.lock("b", { wait_ms: 0 }),
+    () => synod.lock("b", { shared: "false" }),
+    () => synod.lock("b", { signal: new AbortController() }),
+    () => synod.lock("b", AbortSignal.abort()),
+    () => synod.withLock("b", {}, assert.fail, 5000),
+    () => synod.lockAll("ab"),
+    () => synod.lockAll([Symbol("a"), "b"]),
+    () => synod.lead("f", { value: [1] }),
+    () => synod.candidate("f", { onError: "log" }),
+    () => synod.group("g", { value: { length: 3 } }),
+    () => synod.bind("k", "v", { whileHeld }),
+    () => synod.get(1),
+    () => synod.get("k", { revision: 1n }),
+    () => synod.get("k", { atRevision: null }),
+    () => synod.keys("", { atRevision: 1n }),
+    () => synod.watch(null).next(),
+    () => synod.watch("", { fromRevision: 1n }).next(),
+    () => synod.changes({ fromRevision: 1n }).next(),
+    () => synod.batches("", { fromRevision: undefined }).next(),
+    () => synod.batches("", { size: 1 }).next(),
+    ...[[1], { length: 3 }, 1, null, "\ud800", Uint16Array.of(256), new DataView(new ArrayBuffer(1))].flatMap((value) => [
+      () => synod.put("k", value),
+      () => synod.update("k", () => value),
+      () => synod.commit({ then: [{ put: "k", value }] }),
+    ]),
+    ...[whileHeld, [whileHeld], whileHeld.fence, candidate, 1n, null, Promise.resolve({})].map((each) => () => synod.put("k", "v", each)),
+    ...[false, key, [undefined], Array(1), [[]], { token: 1n }, { name: "a", token: null }, { ...whileHeld, kind: 1 }].map(
+      (each) => () => synod.delete("k", { whileHeld: each }),
+    ),
+    () => synod.put("k", "v", { whileheld: whileHeld }),
+    () => synod.put("k", "v", { if_revision: 0n }),
+    () => synod.put("k", "v", { ifRevision: "" }),
+    () => synod.put("k", "v", { boundTo: whileHeld }),
+    () => synod.put("k", "v", {}, { whileHeld }),
+    () => synod.update("k", () => {}),
+    () => synod.update("k", () => "v", { ifRevision: 0n }),
+    () => synod.deletePrefix(undefined),
+    () => synod.deletePrefix("k", { ifRevision: 1n }),
+    () => synod.commit(),
+    () => synod.commit(then),
+    () => synod.commit({ then }, { whileHeld }),
+    () => synod.commit({ if: [{ key: "k", exists: false }], then }),
+    () => synod.commit({ when: { key: "k", exists: false }, then }),
+    () => synod.commit({ when: [undefined], then }),
+    () => synod.commit({ when: [{ key: "k", revision: undefined }], then }),
+    () => synod.commit({ when: [{ key: "k", revision: 1n, version: 1n }], then }),
+    () => synod.commit({ when: [{ key: "k", is: "!=", exists: true }], then }),
+    () => synod.commit({ when: [{ key: "k", exists: "true" }], then }),
+    () => synod.commit({ then: [{ delete: undefined }] }),
+    () => synod.commit({ then: [{ delete: "k", ifRevision: 1n }] }),
+    () => synod.commit({ then: [{ put: "k", value: "v", boundTo: "a" }] }),
+  ]) {
+    await assert.rejects(async () => mistake(), { name: "SynodError", code: /^(ARGUMENT|NAME)_INVALID$/ }, `${mistake}`);
+  }
+  assert.deepEqual((await synod.list()).entries, before.entries);
+  await synod.close();
+});
+
+test("a mistake that earlier releases accepted works, and warns once for each place", async (t) => {
+  const warnings = collectWarnings(t);
+  const then = [{ delete: "k" }];
+  for (const [word, mistake] of [
+    ["whileHeld", () => synod.put("k", "v", { whileHeld: undefined })],
+    ["whileHeld", () => synod.put("k", "v", { whileHeld: undefined })],
+    ["whileHeld", () => synod.update("k", () => "v", { whileHeld: null })],
+    ["whileHeld", () => synod.commit({ then, whileHeld: [] })],
+    ["ifRevision", () => synod.delete("k", { ifRevision: undefined })],
+    ["BigInt", () => synod.delete("k", { ifRevision: "0" })],
+    ["when", () => synod.commit({ when: [], then })],
+    ["boundTo", () => synod.commit({ then: [{ put: "k", value: "v", boundTo: undefined }] })],
+    ["atRevision", () => synod.pages("", { atRevision: undefined }).next()],
+    ["fromRevision", () => synod.changes("", { fromRevision: undefined, signal: AbortSignal.abort() }).next()],
+    ["whileHold", () => synod.put("k", "v", { whileHold: 1 })],
+    ["timeout", () => sidecar.client({ timeout: 1 })],
+    ["Number", () => new Client({ ttlMs: "5000" })],
+    ["bind", async () => (await synod.bind("k")).release()],
+  ]) {
+    await mistake();
+    await mistake();
+    assert.equal(warnings.length, 1, `${mistake}`);
+    assert.match(warnings.pop(), new RegExp(`${word}.* The call is at .*/test/mistakes.js:\\d+`));
+  }
+});
+
+test("a setting that is no guard may be empty", async (t) => {
+  const warnings = collectWarnings(t);
+  await sidecar.client({ log: undefined, ttlMs: null }).withLock("a", { waitMs: undefined, signal: null }, () => {});
+  assert.deepEqual(warnings, []);
+});

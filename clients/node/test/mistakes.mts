@@ -1,0 +1,22 @@
+// Only its types are checked.
+import type { Candidate, Client, Conditions, Hold, PortableFence } from "@synod/client";
+
+declare const synod: Client;
+declare const candidate: Candidate;
+declare const hold: Hold;
+declare const conditions: Conditions;
+declare const maybe: bigint | undefined;
+
+synod.put("k", "v", conditions);
+synod.put("k", "v", { whileHeld: [candidate, hold, hold.fence satisfies PortableFence] });
+synod.put("k", "v", { whileHeld: candidate.hold, ifRevision: maybe }); // only deprecated
+synod.batches("", { fromRevision: 1n, signal: undefined });
+
+// @ts-expect-error
+synod.batches("", { fromRevision: maybe });
+// @ts-expect-error
+synod.put("k", "v", { ifRevision: 1n, whileHold: hold });
+// @ts-expect-error
+synod.commit({ then: [] }, { whileHeld: hold });
+// @ts-expect-error
+synod.commit({ then: [{ put: "k", value: "v", ifRevision: 1n }] });
