@@ -253,7 +253,11 @@ def put(client, key, text):
 
 def watch(id, client, prefix):
     for view in client.watch(prefix):
-        emit(id, "view", values={key: value.data.decode() for key, value in view.items()})
+        show(id, view)
+
+
+def show(id, view):
+    emit(id, "view", values=values.show_view(view))
 
 
 def cycles(client, name, count):
@@ -324,6 +328,13 @@ def obey(verb, id, *words):
             in_thread(id, values.keep(id, partial(clients[client].lock_all, names, wait=wait, shared=shared), emit))
         case "bind", (client, key, data):
             in_thread(id, values.keep(id, partial(clients[client].bind, key, values.text(data)), emit))
+        case "register", (client, key, data):
+            in_thread(id, values.use(id, partial(clients[client].register, key, values.text(data)), emit))
+        case "cache", (client, prefix):
+            cache = partial(clients[client].cache, values.text(prefix), on_change=partial(show, id))
+            in_thread(id, values.use(id, cache, emit))
+        case "candidate", (client, name):
+            in_thread(id, values.use(id, partial(clients[client].candidate, name), emit))
         case "update", (client, key):
             in_thread(id, values.update(id, clients[client], key, emit))
         case "end", ():

@@ -2,13 +2,30 @@
 
 import asyncio
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, aclosing, closing
+from functools import partial
 from itertools import islice
 
-from synod_client import BoundKey, Change, Client, Condition, Entry, Fence, Hold, Listing, Operation
+from synod_client import (
+    Batch,
+    BoundKey,
+    Cache,
+    Candidate,
+    Change,
+    Client,
+    Condition,
+    Entry,
+    Fence,
+    Hold,
+    Listing,
+    Operation,
+    Registration,
+    Value,
+)
 
-grants: dict[str, Hold] = {}
+grants: dict[str, Hold | Candidate | Registration | Cache] = {}
 ends: dict[str, Callable[[], object]] = {}
 
 
@@ -16,9 +33,9 @@ def text(word: str) -> str:
     return "x" * int(word[1:]) if word.startswith("*") else "" if word == "-" else word
 
 
-def fence(word: str) -> Hold | Fence | None:
+def fence(word: str = "-") -> dict[str, object]:
     name, _, token = word.partition("@")
-    return Fence(name, int(token)) if token else None if word == "-" else grants[word]
+    return {} if word == "-" else {"while_held": Fence(name, int(token)) if token else grants[word]}
 
 
 def show(entry: Entry) -> str:
@@ -35,6 +52,14 @@ def show_change(change: Change) -> str:
     return show(change.entry) if change.entry else f"{change.key}@{change.revision}"
 
 
+def show_batch(batch: Batch) -> str:
+    return f"[{','.join(map(show_change, batch.changes))}]@{batch.revision}"
+
+
+def show_view(view: Mapping[str, Value]) -> dict[str, str]:
+    return {key: value.data.decode() for key, value in sorted(view.items())}
+
+
 def condition(kind: str, key: str, relation: str = "", given: str = "") -> Condition:
     if kind in ("exists", "missing"):
         return getattr(Condition, kind)(key)
@@ -43,7 +68,7 @@ def condition(kind: str, key: str, relation: str = "", given: str = "") -> Condi
 
 def operation(held: object, kind: str, key: str, given: str = "") -> Operation:
     if kind in ("put", "bind"):
-        return Operation.put(key, text(given), bound_to=held if kind == "bind" else None)
+        return Operation.put(key, text(given), **({"bound_to": held} if kind == "bind" else {}))
     if kind == "list":
         return Operation.list(text(key), limit=int(given))
     return getattr(Operation, kind.replace("-", "_"))(text(key))
@@ -53,6 +78,23 @@ def increment(data: bytes | None) -> str:
     return str(int(data or 0) + 1)
 
 
+def store(tx, key: str, balance: int) -> None:
+    tx.put(key, str(balance)) if balance else tx.delete(key)
+
+
+def transfer(source: str, target: str, amount: int, tx) -> str:
+    for key, change in ((source, -amount), (target, amount)):
+        store(tx, key, int(tx.get(key) or 0) + change)
+    return f"{int(tx.get(source) or 0)},{int(tx.get(target) or 0)}"
+
+
+async def transfer_async(source: str, target: str, amount: int, tx) -> str:
+    balances = await asyncio.gather(tx.get(source), tx.get(target))
+    store(tx, source, int(balances[0] or 0) - amount)
+    store(tx, target, int(balances[1] or 0) + amount)
+    return f"{int(await tx.get(source) or 0)},{int(await tx.get(target) or 0)}"
+
+
 async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> str:
     """Makes one call, in its form for asyncio or for threads."""
 
@@ -60,6 +102,16 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
         if with_asyncio:
             return await getattr(client, f"{name}_async")(*arguments, **options)
         return await asyncio.to_thread(getattr(client, name), *arguments, **options)
+
+    async def successes(name, each_arguments):
+        with ThreadPoolExecutor(len(each_arguments)) as threads:
+            in_thread = partial(asyncio.get_running_loop().run_in_executor, threads, getattr(client, name))
+            start = partial(call, name) if with_asyncio else in_thread
+            results = await asyncio.gather(*(start(*each) for each in each_arguments), return_exceptions=True)
+        return str(sum(not isinstance(each, Exception) for each in results))
+
+    def move(*arguments):
+        return partial(transfer_async if with_asyncio else transfer, *arguments)
 
     async def first(count, name, *arguments, **options):
         def take():
@@ -81,7 +133,8 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
             found = await call("get", text(key), at_revision=int(at))
             return f"{found.data.decode()}@{found.revision}" if found else "none"
         case "put", (key, data, revision):
-            return str(await call("put", text(key), text(data), if_revision=None if revision == "-" else int(revision)))
+            options = {} if revision == "-" else {"if_revision": int(revision)}
+            return str(await call("put", text(key), text(data), **options))
         case "delete-prefix", (prefix,):
             return str(await call("delete_prefix", text(prefix)))
         case "list", (prefix, at):
@@ -92,13 +145,31 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
             return " ".join(
                 map(show_change, await first(int(count), "changes", text(prefix), from_revision=int(start)))
             )
-        case "increment", (key,):
-            return (await call("update", text(key), increment)).data.decode()
+        case "batches", (prefix, start, count):
+            return " ".join(map(show_batch, await first(int(count), "batches", text(prefix), from_revision=int(start))))
+        case "increment", (key, *held):
+            return (await call("update", text(key), increment, **fence(*held))).data.decode()
+        case "increments", (key, count):
+            return await successes("update", [(key, increment)] * int(count))
+        case "transfer", (held, source, target, amount):
+            return await call("transact", move(source, target, int(amount)), **fence(held))
+        case "transfers", (a, b, count):
+            return await successes("transact", [[move(*((b, a) if i % 2 else (a, b)), 1)] for i in range(int(count))])
+        case "set", (id, data):
+            await (grants[id].set_async(text(data)) if with_asyncio else asyncio.to_thread(grants[id].set, text(data)))
+            return ""
+        case "registered", (id,):
+            return str(grants[id].is_registered).lower()
+        case "cached", (id,):
+            state = "current" if grants[id].is_current else "stale"
+            return f"[{','.join(map('='.join, show_view(grants[id].values).items()))}] {state}"
         case "commit", (held, *items):
-            held, parts = fence(held), {"when": [], "then": [], "otherwise": []}
+            options = fence(held)
+            held = options.get("while_held")
             for part, *fields in (item.split(":") for item in items):
-                parts[part].append(condition(*fields) if part == "when" else operation(held, *fields))
-            result = await call("commit", **parts, while_held=held)
+                item = condition(*fields) if part == "when" else operation(held, *fields)
+                options.setdefault(part, []).append(item)
+            result = await call("commit", **options)
             shown = (f"{each.count}{'+' * each.more}[{','.join(map(show, each.entries))}]" for each in result.results)
             return " ".join((f"{str(bool(result)).lower()}@{result.revision}", *shown))
     raise ValueError(f"unknown call: {verb} {words}")
@@ -125,6 +196,21 @@ def keep(id: str, new_hold: Callable[[], Hold], emit: Callable[..., None]) -> Ca
             hold.lost.wait()
             if not ended.is_set():
                 emit(id, "lost")
+            ended.wait()
+
+    return block
+
+
+def use(
+    id: str, start: Callable[[], Candidate | Registration | Cache], emit: Callable[..., None]
+) -> Callable[[], None]:
+    """Returns a block that closes the result of `start` at the command `end`."""
+    ended = threading.Event()
+    ends[id] = ended.set
+
+    def block() -> None:
+        with start() as grants[id]:
+            emit(id, "granted", tokens={})
             ended.wait()
 
     return block

@@ -1,6 +1,7 @@
 """Locks, elections, jobs, groups and small values from a Synod sidecar. Start with `Client`."""
 
 from ._arguments import escape
+from ._cache import Cache
 from ._candidate import Candidate
 from ._client import Client
 from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, RevisionCompacted, SynodError, Unavailable
@@ -8,14 +9,17 @@ from ._group import Group, GroupView, Replica
 from ._hold import BoundKey, Fence, Hold, LockSet, current_hold
 from ._job import Run
 from ._membership import Shard
-from ._transaction import Change, CommitResult, Condition, Entry, Listing, Operation, Result
+from ._registration import Registration
+from ._transaction import Batch, Change, CommitResult, Condition, Entry, Listing, Operation, Result
 from ._update import AsyncTransaction, Transaction
 from ._watch import Leader, Value
 
 __all__ = [
     "AccessDenied",
     "AsyncTransaction",
+    "Batch",
     "BoundKey",
+    "Cache",
     "Candidate",
     "Change",
     "Client",
@@ -33,6 +37,7 @@ __all__ = [
     "LockSet",
     "LockTimeout",
     "Operation",
+    "Registration",
     "Replica",
     "Result",
     "RevisionCompacted",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import math
 import threading
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
@@ -51,6 +52,7 @@ class Claim:
         self.writes: set[object] = set()  # the calls of its block that are under way, and may write
         self.has_unanswered_write = False
         self.wrote_elsewhere = False  # in another task or thread, whose result the block may not have seen
+        self.is_registration = False  # its key must stay after a loss, until the next claim has bound it
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -96,6 +98,10 @@ class Claim:
     @property
     def error(self) -> SynodError | None:
         return self._ends[0][0] if self._ends else None
+
+    @property
+    def ended_at(self) -> float:
+        return self._ends[0][1] if self._ends else math.inf
 
     @property
     def running(self) -> bool:
@@ -146,7 +152,7 @@ class Claim:
     def kept_for(self, ttl: float) -> float:
         """The seconds for which an ended claim must still keep others out, because its work may run."""
         working = self.granted and (not self.released or self.blocks())
-        return max(0.0, self._ends[0][1] + ttl - now()) if working else 0.0
+        return max(0.0, self.ended_at + ttl - now()) if working else 0.0
 
 
 def may_wait_for(claims: Iterable[Claim], blocking: bool) -> bool:

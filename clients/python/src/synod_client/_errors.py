@@ -76,7 +76,7 @@ def closed() -> SynodError:
 
 
 def forked() -> SynodError:
-    return SynodError("A forked child holds nothing. Acquire locks and create candidates in the child.", "FORKED")
+    return SynodError("A forked child holds nothing. Acquire locks, campaign and register in the child.", "FORKED")
 
 
 def timed_out(name: str, wait: float | None) -> LockTimeout:

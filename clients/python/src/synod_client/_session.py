@@ -68,6 +68,7 @@ class Session:
         self._sending = False  # the application has the mutex
         self._next_sweep = 0.0
         self._guaranteed = False
+        self._guaranteed_since = 0.0
         _sessions.add(self)
 
     # For the threads of the application.
@@ -224,7 +225,16 @@ class Session:
         """The seconds that the work of an ended claim may still run. An interrupted block ends without a notice."""
         if self.inherited() or (self.closed and not claim.blocks()):
             return 0
+        if claim.is_registration:
+            return self._until_bound_again(claim, claim.ended_at)
         return min(claim.kept_for(self.ttl), self.ping_seconds)
+
+    def _until_bound_again(self, claim: Claim, lost: float) -> float:
+        """A drop, or the end of its session, would delete the key. Time without a guarantee does not count."""
+        if claim.released or self.closed:
+            return 0
+        since = max(self._guaranteed_since, lost) if self._guaranteed else math.inf
+        return max(0.0, min(since + self.ttl - now(), self.ping_seconds))
 
     def can_answer(self) -> bool:
         """False in a child, and in a signal handler that has interrupted update()."""
@@ -255,6 +265,8 @@ class Session:
         has_turn = claim in itertools.islice(queue, _WAITERS_PER_NAME_MAX)
         if not (has_turn and stream and stream.opened):
             return False
+        if claim.is_registration and not stream.guarantee.left():
+            return False  # a put that hangs in this session could replace the put of the next one
         if not stream.has_room_for(claim):
             text = "This client is at or near its limit of 4096 holds and waits. Release some."
             claim.refusal = SynodError(text, "CONNECTION_LIMIT")
@@ -404,6 +416,7 @@ class Session:
     def _check_guarantee(self, stream: Stream) -> None:
         if self._guaranteed != bool(stream.guarantee.left()):
             self._sweep()
+            self._guaranteed_since = now()
             self._guaranteed = not self._guaranteed
 
     def _sweep(self) -> None:
@@ -488,16 +501,24 @@ class Session:
         if claims and (again or is_temporary(error)):
             self._report(error)
         if stream:
-            stream.claims = {id: claim for id, claim in stream.claims.items() if claim.granted}
+            stream.claims = {id: each for id, each in stream.claims.items() if each.granted or each.is_registration}
             try:
                 start_thread("synod-close", partial(self._retire, stream))
             except RuntimeError:  # the process can have no further thread
                 self._retire(stream)
 
+    def _until_unneeded(self, stream: Stream, claim: Claim, given_up: float) -> float:
+        if claim.guarantee is stream.guarantee:
+            return self.until_idle(claim)
+        # The put of a registration had no answer, so it may have bound the key to this session.
+        is_decided = claim.granted or claim.ended or self.inherited()
+        return 0 if is_decided else self._until_bound_again(claim, given_up)
+
     def _retire(self, stream: Stream) -> None:
         """Closes a session when its work has ended, so that nobody waits for its TTL."""
+        given_up = now()
         for claim in stream.claims.values():
-            claim.changes.wait(partial(self.until_idle, claim))
+            claim.changes.wait(partial(self._until_unneeded, stream, claim, given_up))
         if self.inherited():
             return
         stream.send({"close": {}})

@@ -90,7 +90,7 @@ class Stream:
         if claim.kind == "locks" and not self.has_lock_sets:
             raise SynodError("The sidecar is too old for lock_all. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
         if claim.kind == "key" and not self.has_bound_keys:
-            raise SynodError("The sidecar is too old for bind. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
+            raise SynodError("The sidecar is too old for bound keys. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
 
     def ping(self) -> None:
         self.unanswered_pings += 1

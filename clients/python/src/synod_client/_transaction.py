@@ -41,6 +41,13 @@ class Change(NamedTuple):
     entry: Entry | None
 
 
+class Batch(NamedTuple):
+    """All changes of one revision, such as those of a transaction."""
+
+    revision: int
+    changes: list[Change]
+
+
 @dataclass(frozen=True)
 class Result:
     """The result of one operation. It has `count` deleted or found keys. `more` says that `entries` lacks some."""

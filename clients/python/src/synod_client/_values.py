@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Generator, Iterator
+from contextlib import aclosing, closing
 from functools import partial
+from itertools import groupby
 
 from ._arguments import checked_key, checked_number, checked_wait, key_request
-from ._calls import Calls, call_began
+from ._cache import Cache, OnChange
+from ._calls import Async, Caller, Calls, call_began, run_blocking, takes_arguments_at_once
 from ._claim import Claim
 from ._errors import RevisionCompacted
 from ._hold import BoundKey
+from ._registration import Binder, Registration
 from ._sidecar import Message
-from ._transaction import Change, Listing, to_change, to_entry
+from ._transaction import Batch, Change, Listing, to_change, to_entry
 from ._watch import OnCurrent, Progress, Steps, Value, follow, states, states_async, to_value, views
 
 _PAGE_KEYS = 1000
@@ -47,6 +51,20 @@ class ValueCalls(Calls):
         """
         return BoundKey(self._session, Claim(key, key_request(key, value), checked_wait(wait)))
 
+    def register(self, key: str, value: bytes | str, *, wait: float | None = None) -> Registration:
+        """Binds a key as `bind()` does, and binds it again after each loss, until the result or the client is closed.
+
+        If another process binds the same key, this one waits until the key is free. `wait` limits only this call.
+        """
+        return run_blocking(Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=True))
+
+    def cache(self, prefix: str, *, on_change: OnChange | None = None) -> Cache:
+        """Reads all values under a prefix, and keeps them current in the background, until it is closed.
+
+        The thread of the cache calls `on_change` with each new state of `values`, also the first.
+        """
+        return run_blocking(Cache(self, prefix, on_change)._start(Caller(self, blocking=True)))
+
     def watch(self, prefix: str = "", *, on_current: OnCurrent = None) -> Generator[dict[str, Value], None, None]:
         """Yields all values under a prefix: at once, and after each change, until the client is closed.
 
@@ -62,7 +80,13 @@ class ValueCalls(Calls):
         After `list_values()`, pass its revision + 1. With 0, it begins when the loop does. It raises RevisionCompacted
         if the cluster no longer has the next changes.
         """
-        yield from states(self._changes(prefix, from_revision), None)
+        with closing(self.batches(prefix, from_revision=from_revision)) as batches:
+            for batch in batches:
+                yield from batch.changes
+
+    def batches(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Batch, None, None]:
+        """Like `changes()`, with one item for each revision, so that the loop never sees half a transaction."""
+        yield from states(self._batches(prefix, from_revision), None)
 
     async def get_async(self, key: str, *, at_revision: int = 0) -> Value | None:
         """Like `get()`."""
@@ -84,13 +108,26 @@ class ValueCalls(Calls):
         while page := await self._in_thread(lambda: next(pages, None)):
             yield page
 
+    @takes_arguments_at_once
+    def register_async(self, key: str, value: bytes | str, *, wait: float | None = None) -> Async[Registration]:
+        """Like `register()`. If the task is cancelled, nothing remains."""
+        return Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=False)
+
+    async def cache_async(self, prefix: str, *, on_change: OnChange | None = None) -> Cache:
+        """Like `cache()`, but `on_change` runs on this event loop, and may be an `async def`."""
+        return await Cache(self, prefix, on_change)._start(Caller(self, blocking=False))
+
     def watch_async(self, prefix: str = "", *, on_current: OnCurrent = None) -> AsyncGenerator[dict[str, Value], None]:
         """Like `watch()`, for `async for`."""
         return states_async(follow(self._session(), self._path("watch", prefix), views), on_current)
 
     def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change, None]:
         """Like `changes()`, for `async for`."""
-        return states_async(self._changes(prefix, from_revision), None)
+        return _each_change(self.batches_async(prefix, from_revision=from_revision))
+
+    def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch, None]:
+        """Like `batches()`, for `async for`."""
+        return states_async(self._batches(prefix, from_revision), None)
 
     def _list(self, request: Message) -> Listing:
         began = call_began()
@@ -110,10 +147,10 @@ class ValueCalls(Calls):
             if not (token := page["nextPageToken"]):
                 return
 
-    def _changes(self, prefix: str, from_revision: int) -> Progress[Change]:
+    def _batches(self, prefix: str, from_revision: int) -> Progress[Batch]:
         position, cluster = checked_number("from_revision", from_revision), ""
 
-        def read(messages: Iterator[Message]) -> Steps[Change]:
+        def read(messages: Iterator[Message]) -> Steps[Batch]:
             nonlocal position, cluster
             for message in messages:
                 found = message.get("created", {}).get("clusterId")
@@ -125,9 +162,17 @@ class ValueCalls(Calls):
                 cluster = found or cluster
                 if not (position and "created" in message):  # this message does not say that anything was sent
                     position = max(position, int(message["revision"]) + 1)
-                yield [to_change(event) for event in message.get("changes", {}).get("events", ())]
+                changes = map(to_change, message.get("changes", {}).get("events", ()))
+                yield [Batch(revision, list(same)) for revision, same in groupby(changes, lambda each: each.revision)]
 
         return follow(self._session(), self._path("changes", prefix), read, lambda: position)
+
+
+async def _each_change(batches: AsyncGenerator[Batch, None]) -> AsyncGenerator[Change, None]:
+    async with aclosing(batches):
+        async for batch in batches:
+            for change in batch.changes:
+                yield change
 
 
 def _list_request(prefix: str, size: int, at_revision: int) -> Message:

@@ -83,6 +83,7 @@ def follow(
     path: str,
     read: Callable[[Iterator[Message]], Steps[State]],
     position: Callable[[], int] | None = None,
+    on_error: Callable[[SynodError], object] = lambda error: None,
 ) -> Progress[State]:
     """Connects again after each temporary error, until the client is closed.
 
@@ -106,6 +107,7 @@ def follow(
             temporary = is_temporary(error) or error.reason in passing
             if not temporary or (not session.sidecar.reached and now() >= deadline):
                 raise
+            on_error(error)
             if not reported:
                 reported = True
                 log.warning("Connecting to %s again. %s", path, error)

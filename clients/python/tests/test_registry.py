@@ -1,0 +1,150 @@
+"""What is special to Python in registrations and caches. tests/clients has their rules, and an outage."""
+
+import asyncio
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from support import PATIENCE, Proxy, Script, run, until
+
+from synod_client import Client, InvalidArgument, RevisionCompacted, SynodError, Unavailable, _watch
+
+
+def test_a_new_session_binds_the_key_before_the_previous_one_is_closed(synod):
+    proxy = Proxy()
+    with Client(proxy.endpoint, identity="server", ttl=3600) as client:
+        registration = client.register("k", "1")
+        proxy.silence()
+        client._session()._stream._socket.shutdown(0)  # only the client sees the end of the connection
+        until(lambda: synod.list_values().entries[0].version == 2 and registration.is_registered)
+        until(lambda: len(client._session()._streams) == 1)
+        assert synod.list_values().entries[0].version == 2
+    until(lambda: not synod.keys())
+
+
+def test_a_value_is_kept_after_the_timeout_of_set(synod, monkeypatch):
+    proxy = Proxy()
+    with Client(proxy.endpoint) as client, client.register("k", "1") as registration:
+        proxy.down = True
+        proxy.cut()
+        with monkeypatch.context() as patch:
+            patch.setattr(client._session().sidecar, "timeout", 0.1)
+            with pytest.raises(Unavailable) as raised:
+                registration.set("2")
+        assert raised.value.maybe_applied
+        proxy.down = False
+        until(lambda: (value := synod.get("k")) and value.data == b"2")
+
+
+def test_a_refused_value_leaves_the_previous_one_bound_and_is_tried_again():
+    script = Script(boundKeys=True)
+    with ThreadPoolExecutor() as pool, script.client as client:
+        registering = pool.submit(client.register, "k", "1")
+        first = script.grant(script.hold())
+        registration = registering.result(PATIENCE)
+        setting = pool.submit(registration.set, "2")
+        script.end(script.hold(), "STATE_QUOTA", "RESOURCE_EXHAUSTED")
+        assert setting.exception(PATIENCE).reason == "STATE_QUOTA"
+        assert registration.is_registered
+        script.grant(script.hold())
+        assert script.requests.get(timeout=PATIENCE) == {"drop": {"id": first}}
+
+
+def test_a_key_that_is_replaced_before_its_grant_is_no_error():
+    script = Script(boundKeys=True)
+    with ThreadPoolExecutor() as pool, script.client as client:
+        registering = pool.submit(client.register, "k", "1")
+        script.end(script.hold(), "REPLACED", "FAILED_PRECONDITION")
+        assert not registering.result(PATIENCE).is_registered
+
+
+def test_a_cache_outlasts_an_outage_and_the_errors_of_on_change(synod, caplog):
+    proxy, seen = Proxy(), []
+
+    def on_change(values):
+        seen.append(sorted(values))
+        raise ValueError("a test")
+
+    with Client(proxy.endpoint).cache("p/", on_change=on_change) as cache:
+        first = cache.values
+        proxy.down = True
+        proxy.cut()
+        until(lambda: not cache.is_current)
+        synod.put("p/a", "1")
+        assert cache.values is first
+        proxy.down = False
+        until(lambda: len(seen) == 2 and cache.is_current)
+        assert (seen, first, cache.get("p/a").data) == ([[], ["p/a"]], {}, b"1")
+        with pytest.raises(InvalidArgument):
+            cache.get("a")
+        with pytest.raises(TypeError):
+            cache.values["p/b"] = None
+    with pytest.raises(SynodError, match="closed"):
+        cache.get("p/a")
+    assert "a test" in caplog.text
+
+
+def test_a_cache_without_a_first_view_fails_like_a_read(synod):
+    proxy = Proxy()
+    proxy.down = True
+    with pytest.raises(Unavailable):
+        Client(proxy.endpoint, timeout=0.1).cache("p/")
+    with pytest.raises(InvalidArgument):
+        synod.cache("a b")
+
+
+def test_with_asyncio_on_change_runs_on_the_event_loop(synod):
+    async def main():
+        views = asyncio.Queue()
+
+        async def on_change(values):
+            await views.put((threading.current_thread(), {key: value.data for key, value in values.items()}))
+
+        with await synod.cache_async("", on_change=on_change):
+            async with await synod.register_async("k", "1") as registration:
+                await registration.set_async("2")
+            return [await views.get() for _ in range(4)]
+
+    assert asyncio.run(main()) == [(threading.current_thread(), each) for each in ({}, {"k": b"1"}, {"k": b"2"}, {})]
+
+
+def test_changes_fail_if_the_cluster_was_created_again(synod, monkeypatch):
+    clusters = iter(("first", "", "first", "second"))
+
+    def messages(*_):
+        yield {"created": {"clusterId": next(clusters)}, "revision": "1"}
+        raise Unavailable("the stream ended")
+
+    monkeypatch.setattr(_watch, "_messages", messages)
+    with pytest.raises(RevisionCompacted):
+        next(synod.changes())
+    assert not list(clusters)
+
+
+@pytest.mark.parametrize("start", ["", "from gevent import monkey; monkey.patch_all()"])
+def test_a_forked_child_inherits_no_registration_cache_or_turn(synod, start):
+    run(f"""{start}
+import os, threading
+from synod_client import Client, SynodError
+
+synod = Client()
+registration, cache = synod.register("k", "1"), synod.cache("k")
+count = lambda: synod.update("n", lambda old: str(int(old or 0) + 1))
+threads = [threading.Thread(target=count) for _ in range(20)]
+[each.start() for each in threads], [each.join() for each in threads]
+if not (child := os.fork()):
+    assert not registration.is_registered and not cache.is_current
+    for call in (lambda: cache.values, lambda: registration.set("2")):
+        try:
+            call()
+            os._exit(1)
+        except SynodError as error:
+            assert error.reason == "FORKED"
+    registration.close()
+    count()
+    os._exit(0)
+assert os.waitpid(child, 0)[1] == 0
+assert synod.transact(lambda tx: (tx.get("k"), tx.get("n"))) == (b"1", b"21")
+registration.set("3")
+assert registration.is_registered
+""")
