@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc/codes"
-
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
@@ -220,8 +218,7 @@ func (k *Candidate) WhileLeading(ctx context.Context, work func(context.Context,
 
 // Close cancels the work of the leadership, waits for it as [Client.Close] does, and leaves the election.
 func (k *Candidate) Close() error {
-	k.stop(&Error{Code: codes.Canceled, Reason: "CLOSED", cause: ErrClosed,
-		Message: "the candidate is closed; create another one"})
+	k.stop(closedPart("candidate"))
 	k.mu.Lock()
 	h := k.hold
 	k.mu.Unlock()

@@ -30,6 +30,7 @@ type Client struct {
 	stop    context.CancelCauseFunc
 	startup *startup // nil if calls do not wait for an agent
 	claims  claimQueues
+	turns   turns
 	reached atomic.Bool             // whether a sidecar has ever answered
 	outage  atomic.Pointer[Error]   // why the last session has ended, until the next one is open
 	session atomic.Pointer[session] // the newest one
@@ -80,6 +81,7 @@ func New(options ...Option) *Client {
 		ttl:       10 * time.Second,
 		timeout:   30 * time.Second,
 		claims:    claimQueues{rooms: map[claimRoom]places{}, byKind: map[claimKind]*claimQueue{}},
+		turns:     turns{queues: map[string]*keyQueue{}},
 		sessions:  map[*session]struct{}{},
 	}
 	mistake := applyOptions(options, c, "an option of New")

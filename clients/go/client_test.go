@@ -189,6 +189,7 @@ func TestWithASidecar(t *testing.T) {
 	t.Run("blocks", func(t *testing.T) { testBlocks(t, sidecar) })
 	t.Run("waits", func(t *testing.T) { testWaits(t, sidecar) })
 	t.Run("mistakes", func(t *testing.T) { testMistakes(t, sidecar) })
+	t.Run("updates", func(t *testing.T) { testUpdates(t, sidecar) })
 	t.Run("watches", func(t *testing.T) { testWatches(t, sidecar) })
 
 	t.Run("bad input gets advice, and costs no other hold", func(t *testing.T) {

@@ -25,12 +25,12 @@ var (
 	// ErrNotFound means that a key does not exist, an election has no leader, or a shard has no owner.
 	ErrNotFound = errors.New("synod: not found")
 	// ErrRevisionMismatch means that a key does not have the revision of [IfRevision], or that others have
-	// always changed it before [Client.Update] could.
+	// always changed it before [Client.Update] or [Client.Transact] could.
 	ErrRevisionMismatch = errors.New("synod: the key has another revision")
 	// ErrRevisionCompacted means that the cluster no longer has the history of a revision. Read the current values,
 	// and continue from there.
 	ErrRevisionCompacted = errors.New("synod: the history of the revision is gone")
-	// ErrClosed means that the client or the candidate was closed.
+	// ErrClosed means that the client, or the candidate, registration or cache, was closed.
 	ErrClosed = errors.New("synod: the client is closed")
 )
 
@@ -162,9 +162,11 @@ func (c *Client) startsOver(ctx context.Context, err error) error {
 	return err
 }
 
-func closed() *Error {
+func closed() *Error { return closedPart("client") }
+
+func closedPart(kind string) *Error {
 	return &Error{Code: codes.Canceled, Reason: "CLOSED", cause: ErrClosed,
-		Message: "the client is closed; create another one"}
+		Message: "the " + kind + " is closed; create another one"}
 }
 
 func (c *Client) tooOld(feature, release string) *Error {

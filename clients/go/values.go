@@ -3,21 +3,13 @@ package synod
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"math/rand/v2"
 	"strings"
-	"time"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
-const (
-	valueBytesMax = 1 << 20
-	// The range of the longest pause between two attempts of an update.
-	updatePauseMin = 10 * time.Millisecond
-	updatePauseMax = 250 * time.Millisecond
-)
+const valueBytesMax = 1 << 20
 
 // Value is the value of a key.
 type Value struct {
@@ -38,16 +30,22 @@ func (c *Client) Get(ctx context.Context, key string) (Value, error) { return c.
 // GetAt returns the value that a key had at a revision; 0 means the newest. If that history is gone, the error is
 // [ErrRevisionCompacted].
 func (c *Client) GetAt(ctx context.Context, key string, revision int64) (Value, error) {
-	response, err := read(ctx, c, c.values().GetValue,
-		&pb.GetValueRequest{Namespace: c.namespace, Key: sendable(key), AtRevision: revision})
+	response, err := c.get(ctx, key, revision)
 	if err != nil {
 		return Value{}, err
 	}
 	if !response.Found {
-		return Value{}, fmt.Errorf("%w: the key %s does not exist", ErrNotFound, key)
+		return Value{}, notFound(key)
 	}
 	return valueOf(response.Value), nil
 }
+
+func (c *Client) get(ctx context.Context, key string, revision int64) (*pb.GetValueResponse, error) {
+	return read(ctx, c, c.values().GetValue,
+		&pb.GetValueRequest{Namespace: c.namespace, Key: sendable(key), AtRevision: revision})
+}
+
+func notFound(key string) error { return fmt.Errorf("%w: the key %s does not exist", ErrNotFound, key) }
 
 // Put stores a value of at most 1 MiB, and returns its revision.
 func (c *Client) Put(ctx context.Context, key string, data []byte, conditions ...Condition) (int64, error) {
@@ -64,49 +62,9 @@ func (c *Client) put(ctx context.Context, key string, data []byte, only conditio
 	return response.GetRevision(), err
 }
 
-// Update stores the result of change for the value of a key, and returns it. If the key does not exist, change gets
-// the zero Value. An error of change ends the call.
-//
-// If somebody changes the key meanwhile, Update starts again after a pause, so change may be called several times.
-// After the [Timeout], the error is [ErrRevisionMismatch]. At most one result is stored, and after an error none,
-// unless the [Error] has MaybeApplied.
-func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]byte, error),
-	conditions ...Condition) (Value, error) {
-	if change == nil {
-		return Value{}, noFunction("Update")
-	}
-	ctx, only := c.onlyFences(ctx, conditions)
-	if only.err != nil {
-		return Value{}, only.err
-	}
-	began := time.Now()
-	for longest := updatePauseMin; ; longest = min(2*longest, updatePauseMax) {
-		current, err := c.Get(ctx, key)
-		if err != nil && !errors.Is(err, ErrNotFound) {
-			return Value{}, err
-		}
-		data, err := change(current)
-		if err != nil {
-			return Value{}, err
-		}
-		if data == nil && (current.Revision == 0 || len(current.Data) > 0) {
-			c.warnOnce("synod: the function of Update returned nil, which stores an empty value; return []byte{} for that, or an error to store nothing")
-		}
-		only.revision = &current.Revision
-		revision, err := c.put(ctx, key, data, only)
-		if err == nil {
-			return Value{Data: data, Revision: revision}, nil
-		}
-		if !errors.Is(err, ErrRevisionMismatch) || c.failure(ctx, err).MaybeApplied || time.Since(began) >= c.callLimit() {
-			return Value{}, err
-		}
-		pause(ctx, rand.N(longest))
-	}
-}
-
 // Bind stores a value of at most 4 KiB, which is deleted at its release, and when the session of this client ends.
 // It replaces an existing value. The context only limits the wait for the cluster. After an error the key is not
-// bound, but with MaybeApplied its previous value may be gone.
+// bound, but with MaybeApplied its previous value may be gone. To stay bound, use [Client.Register].
 func (c *Client) Bind(ctx context.Context, key string, data []byte) (*BoundKey, error) {
 	if err := checkSize(data); err != nil {
 		return nil, err
@@ -166,5 +124,5 @@ func under(prefix string) *pb.KeyRange {
 func (c *Client) values() pb.ValueServiceClient { return pb.NewValueServiceClient(c.conn) }
 
 func valueOf(stored *pb.KeyValue) Value {
-	return Value{Data: stored.Value, Revision: stored.ModRevision}
+	return Value{Data: stored.GetValue(), Revision: stored.GetModRevision()}
 }
