@@ -74,24 +74,29 @@ func (c *Client) WatchNotify(ctx context.Context, prefix string, onCurrent func(
 	return func(yield func(map[string]Value, error) bool) {
 		w := &watcher{client: c, name: prefix, onCurrent: onCurrent}
 		err := w.run(ctx, func(ctx context.Context) error {
-			listing, err := c.List(ctx, prefix)
-			view := make(map[string]Value, len(listing.Entries))
-			for _, entry := range listing.Entries {
-				view[entry.Key] = entry.Value
-			}
-			if err != nil || !yield(maps.Clone(view), nil) {
-				return err
-			}
-			request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: listing.Revision + 1}
-			return c.startsOver(ctx, follow(ctx, w, c.values().WatchValues, request, func(message *pb.WatchValuesResponse) bool {
-				update(view, message)
-				return message.GetChanges() == nil || yield(maps.Clone(view), nil)
-			}))
+			return c.followViews(ctx, w, prefix, func(view map[string]Value) bool { return yield(view, nil) })
 		})
 		if err != nil {
 			yield(nil, err)
 		}
 	}
+}
+
+// followViews shows the current values, and then each change, until show returns false or the stream fails.
+func (c *Client) followViews(ctx context.Context, w *watcher, prefix string, show func(map[string]Value) bool) error {
+	listing, err := c.List(ctx, prefix)
+	view := make(map[string]Value, len(listing.Entries))
+	for _, entry := range listing.Entries {
+		view[entry.Key] = entry.Value
+	}
+	if err != nil || !show(maps.Clone(view)) {
+		return err
+	}
+	request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: listing.Revision + 1}
+	return c.startsOver(ctx, follow(ctx, w, c.values().WatchValues, request, func(message *pb.WatchValuesResponse) bool {
+		update(view, message)
+		return message.GetChanges() == nil || show(maps.Clone(view))
+	}))
 }
 
 // list reads all pages. Each attempt starts with the first one, because its revision may have been compacted.

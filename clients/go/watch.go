@@ -14,6 +14,7 @@ type watcher struct {
 	client     *Client
 	name       string
 	onCurrent  func(bool) // may be nil
+	neverEnds  bool       // whether it also outlasts refusals
 	current    bool
 	wasCurrent bool // at any time
 	logged     bool // whether the current outage was logged
@@ -35,7 +36,7 @@ func (w *watcher) run(ctx context.Context, attempt func(context.Context) error) 
 		if w.client.life.Err() != nil {
 			return w.client.failure(w.client.life, w.client.life.Err())
 		}
-		if !w.outlasts(err) {
+		if !w.neverEnds && !w.outlasts(err) {
 			return err
 		}
 		if !w.logged {

@@ -1,0 +1,40 @@
+package synod_test
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"testing"
+
+	synod "synod.dev/synod.git/clients/go"
+	"synod.dev/synod.git/clients/go/synodtest"
+)
+
+func testCaches(t *testing.T, sidecar *synodtest.Sidecar) {
+	ctx, direct := t.Context(), sidecar.Client(t)
+
+	t.Run("a cache outlasts the panic of its function, an outage and a refusal", func(t *testing.T) {
+		p, log, token := startProxy(t, sidecar), &logLines{}, filepath.Join(t.TempDir(), "token")
+		is(t, os.WriteFile(token, nil, 0o600), nil)
+		c := sidecar.Client(t, synod.Endpoint(p.endpoint), synod.TokenFile(token), log.option())
+		must(direct.Put(ctx, "cached/a", []byte("1")))
+		brief, cancel := context.WithCancel(ctx)
+		cache := must(c.Cache(brief, "cached/", func(map[string]synod.Value) { panic("a test") }))
+		cancel()
+		before := must(cache.Values())
+		is(t, second(cache.Get("cached/b")), synod.ErrNotFound)
+		hasReason(t, second(cache.Get("a")), "ARGUMENT_INVALID", "prefix")
+		log.await("panicked")
+		is(t, os.Remove(token), nil)
+		p.setDown(false)
+		log.await("not current")
+		must(direct.Put(ctx, "cached/a", []byte("2")))
+		equal(t, cache.IsCurrent(), false)
+		equal(t, string(must(cache.Get("cached/a")).Data), "1")
+		is(t, os.WriteFile(token, nil, 0o600), nil)
+		eventually(cache.IsCurrent)
+		equal(t, string(must(cache.Get("cached/a")).Data)+string(before["cached/a"].Data), "21")
+		is(t, c.Close(), nil)
+		is(t, second(cache.Values()), synod.ErrClosed)
+	})
+}
