@@ -145,6 +145,11 @@ func (c *Client) whyNoTurn(ctx context.Context, name string, wait time.Duration)
 // it waits for the sidecar's answer, even if the context has ended.
 func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) (_ *Hold, err error) {
 	h := newHold(ctx, s, request)
+	if h.registration != nil {
+		if err := h.registration.admit(ctx, h); err != nil {
+			return nil, err
+		}
+	}
 	if s.locked(func() { err = s.claim(h, request) }); err != nil {
 		return nil, err
 	}

@@ -190,6 +190,7 @@ func TestWithASidecar(t *testing.T) {
 	t.Run("waits", func(t *testing.T) { testWaits(t, sidecar) })
 	t.Run("mistakes", func(t *testing.T) { testMistakes(t, sidecar) })
 	t.Run("updates", func(t *testing.T) { testUpdates(t, sidecar) })
+	t.Run("registrations", func(t *testing.T) { testRegistrations(t, sidecar) })
 	t.Run("caches", func(t *testing.T) { testCaches(t, sidecar) })
 	t.Run("watches", func(t *testing.T) { testWatches(t, sidecar) })
 

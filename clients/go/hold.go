@@ -35,6 +35,7 @@ type Hold struct {
 	gone    chan struct{} // closed when the sidecar has ended it
 
 	finishWithin time.Duration // of a job
+	registration *Registration // of a key; may be nil
 	writes       writes
 
 	// These need the mutex of the session. The token and the name do not change after the hold is handed out.
@@ -59,6 +60,7 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
 	h.isShard = request.GetShardOf() != ""
 	h.finishWithin = request.GetJob().GetFinishWithin().AsDuration()
+	h.registration, _ = ctx.Value(registrationKey{}).(*Registration)
 	h.ctx, h.cancel = context.WithCancelCause(withWritesOf(context.WithoutCancel(ctx), h))
 	return h
 }

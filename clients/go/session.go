@@ -37,6 +37,9 @@ type session struct {
 	expiry  *time.Timer
 	closing bool // whether the client is closed
 
+	renewed chan struct{}              // closed and replaced when the guarantee has grown
+	keptFor map[*Registration]struct{} // those whose keys the end of this session may delete
+
 	hasJobControl bool
 	hasGroups     bool
 	hasLockSets   bool
@@ -46,7 +49,7 @@ type session struct {
 
 func newSession(c *Client) *session {
 	s := &session{client: c, wake: make(chan struct{}, 1), opened: make(chan struct{}), holds: map[int64]*Hold{}}
-	s.guarantee = newGuarantee(c.ttl)
+	s.guarantee, s.renewed, s.keptFor = newGuarantee(c.ttl), make(chan struct{}), map[*Registration]struct{}{}
 	s.life, s.stop = context.WithCancelCause(context.Background())
 	s.idle, s.setIdle = context.WithCancel(context.Background())
 	s.expiry = time.AfterFunc(unlimited, func() { s.locked(s.check) })
@@ -66,6 +69,37 @@ func (s *session) isSilent() bool {
 	defer s.mu.Unlock()
 	pings := s.guarantee.pings
 	return s.guarantee.answered == 0 || len(pings) > 0 && time.Since(pings[0].steady) > pongDelayMax
+}
+
+func (s *session) isGuaranteed() (is bool) {
+	s.locked(func() { is = s.life.Err() == nil && s.guaranteedFor() > 0 })
+	return is
+}
+
+func (s *session) awaitGuarantee(ctx context.Context) error {
+	for {
+		var renewed chan struct{}
+		if s.locked(func() { renewed = s.renewed }); s.isGuaranteed() {
+			return nil
+		}
+		select {
+		case <-renewed:
+		case <-s.life.Done():
+			return context.Cause(s.life)
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// keepFor sets whether a registration keeps the session from being closed after its stream has ended.
+func (s *session) keepFor(r *Registration, keep bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if delete(s.keptFor, r); keep {
+		s.keptFor[r] = struct{}{}
+	}
+	s.checkIdle()
 }
 
 // The following methods need the mutex.
@@ -162,6 +196,8 @@ func (s *session) pong(pong *pb.HoldResponse_Pong) {
 	s.check() // a loss is final, even if this pong would hide it
 	if s.guarantee.pong(pong.Sequence, pong.GuaranteedFor.AsDuration()) {
 		s.expiry.Reset(time.Until(s.guarantee.until.steady))
+		close(s.renewed)
+		s.renewed = make(chan struct{})
 	}
 	for _, h := range s.holds {
 		s.handOut(h)
@@ -198,7 +234,9 @@ func (s *session) check() {
 // lose signals a loss. The claim stays, so that no rival starts while the work is stopping.
 func (s *session) lose(h *Hold, loss *Error) {
 	if h.ctx.Err() == nil {
-		h.signal(loss)
+		if h.signal(loss); h.registration != nil {
+			return // a drop would delete the key, so the registration decides when
+		}
 		s.dropAfterTTL(h)
 		if !s.closing && !h.isShard {
 			go s.client.log().Warn("synod: a hold was lost", "name", h.name, "fencing_token", h.token, "error", loss)
@@ -302,7 +340,7 @@ func (s *session) checkIdle() {
 	if s.idle.Err() != nil || !s.closing && s.life.Err() == nil {
 		return
 	}
-	if !s.hasWork() && !s.awaitsOutcome() {
+	if (s.closing || len(s.keptFor) == 0) && !s.hasWork() && !s.awaitsOutcome() {
 		s.setIdle()
 	}
 }
@@ -319,6 +357,9 @@ func (s *session) awaitsOutcome() bool {
 
 func (s *session) hasWork() bool {
 	for _, h := range s.holds {
+		if h.registration != nil && h.ctx.Err() != nil {
+			continue // no work runs under it
+		}
 		if h.handedOut && !h.isDropped() && (!s.closing || len(h.blocks) > 0) {
 			return true
 		}
