@@ -258,12 +258,16 @@ func watch(c *synod.Client, id, prefix string) {
 			}
 			return
 		}
-		texts := map[string]string{}
-		for key, value := range view {
-			texts[key] = string(value.Data)
-		}
-		emit("view", id, fields{"values": texts})
+		emitView(id, view)
 	}
+}
+
+func emitView(id string, view map[string]synod.Value) {
+	texts := map[string]string{}
+	for key, value := range view {
+		texts[key] = string(value.Data)
+	}
+	emit("view", id, fields{"values": texts})
 }
 
 func cycles(c *synod.Client, id, name string, count int) {
@@ -320,7 +324,7 @@ func main() {
 		case "escape":
 			text, err := hex.DecodeString(words[2])
 			report(id, err, fields{"name": synod.Escape(string(text))})
-		case "value", "locks", "bind", "update":
+		case "value", "locks", "bind", "update", "register", "cache", "candidate":
 			ctx, cancel := context.WithCancel(context.Background())
 			releases[id] = cancel
 			go obeyForValues(ctx, c, words)

@@ -4,16 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	synod "synod.dev/synod.git/clients/go"
 )
 
-// grants has the synod.Grant of each command that has one.
+// grants has the grant, candidate, registration or cache of each command that has one.
 var grants sync.Map
 
 func text(word string) string {
@@ -35,6 +39,8 @@ func fence(word string) (synod.Grant, []synod.Condition) {
 		return grant, []synod.Condition{synod.WhileHeld(grant)}
 	case *synod.LockSet:
 		return grant, []synod.Condition{synod.WhileAllHeld(grant)}
+	case *synod.Candidate:
+		return nil, []synod.Condition{synod.WhileLeader(grant)}
 	}
 	return nil, nil
 }
@@ -64,6 +70,24 @@ func showChange(c synod.Change) string {
 		return fmt.Sprintf("%s@%d", c.Key, c.Revision)
 	}
 	return show(*c.Entry)
+}
+
+func showBatch(b synod.Batch) string {
+	var shown []string
+	for _, change := range b.Changes {
+		shown = append(shown, showChange(change))
+	}
+	return fmt.Sprintf("[%s]@%d", strings.Join(shown, ","), b.Revision)
+}
+
+func showCache(cache *synod.Cache) (string, error) {
+	values, err := cache.Values()
+	var shown []string
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		shown = append(shown, fmt.Sprintf("%s=%s", key, values[key].Data))
+	}
+	state := map[bool]string{true: "current", false: "stale"}[cache.IsCurrent()]
+	return fmt.Sprintf("[%s] %s", strings.Join(shown, ","), state), err
 }
 
 func showFirst[T any](count int, items iter.Seq2[T, error], show func(T) string) (string, error) {
@@ -137,6 +161,51 @@ func increment(old synod.Value) ([]byte, error) {
 	return []byte(strconv.Itoa(n + 1)), nil
 }
 
+// balance ignores the error of the read, which Transact returns.
+func balance(tx *synod.Tx, account string) int {
+	data, _ := tx.Get(account)
+	n, _ := strconv.Atoi(string(data)) // 0 for a missing key
+	return n
+}
+
+func transfer(ctx context.Context, c *synod.Client, from, to string, amount int,
+	conditions ...synod.Condition) (shown string, _ error) {
+	err := c.Transact(ctx, func(tx *synod.Tx) error {
+		for account, next := range map[string]int{from: balance(tx, from) - amount, to: balance(tx, to) + amount} {
+			if next == 0 {
+				tx.Delete(account)
+			} else {
+				tx.Put(account, []byte(strconv.Itoa(next)))
+			}
+		}
+		shown = fmt.Sprintf("%d,%d", balance(tx, from), balance(tx, to))
+		return nil
+	}, conditions...)
+	return shown, err
+}
+
+// successes makes simultaneous calls, and counts those that succeed.
+func successes(count int, call func(int) error) string {
+	var succeeded atomic.Int64
+	var calls sync.WaitGroup
+	calls.Add(count)
+	for i := range count {
+		go func() {
+			defer calls.Done()
+			if call(i) == nil {
+				succeeded.Add(1)
+			}
+		}()
+	}
+	calls.Wait()
+	return fmt.Sprint(succeeded.Load())
+}
+
+func granted[T any](id string) T {
+	found, _ := grants.Load(id)
+	return found.(T)
+}
+
 // value makes one call, and returns its result as text.
 func value(ctx context.Context, c *synod.Client, verb string, words []string) (string, error) {
 	switch key := text(words[0]); verb {
@@ -163,9 +232,31 @@ func value(ctx context.Context, c *synod.Client, verb string, words []string) (s
 		return showFirst(-1, c.Pages(ctx, key, number(words[1])), showListing)
 	case "changes":
 		return showFirst(number(words[2]), c.Changes(ctx, key, int64(number(words[1]))), showChange)
+	case "batches":
+		return showFirst(number(words[2]), c.Batches(ctx, key, int64(number(words[1]))), showBatch)
 	case "increment":
-		stored, err := c.Update(ctx, key, increment)
+		_, conditions := fence(words[1])
+		stored, err := c.Update(ctx, key, increment, conditions...)
 		return string(stored.Data), err
+	case "increments":
+		return successes(number(words[1]), func(int) error {
+			_, err := c.Update(ctx, key, increment)
+			return err
+		}), nil
+	case "transfer":
+		_, conditions := fence(words[0])
+		return transfer(ctx, c, words[1], words[2], number(words[3]), conditions...)
+	case "transfers":
+		return successes(number(words[2]), func(i int) error {
+			_, err := transfer(ctx, c, words[i%2], words[1-i%2], 1)
+			return err
+		}), nil
+	case "set":
+		return "", granted[*synod.Registration](key).Set(ctx, []byte(text(words[1])))
+	case "registered":
+		return fmt.Sprint(granted[*synod.Registration](key).IsRegistered()), nil
+	case "cached":
+		return showCache(granted[*synod.Cache](key))
 	}
 	return commit(ctx, c, words)
 }
@@ -180,6 +271,17 @@ func keep(ctx context.Context, id string, grant synod.Grant, tokens map[string]i
 		<-ctx.Done()
 	case <-ctx.Done():
 	}
+}
+
+// closeAtEnd reports the outcome of a call whose result works in the background.
+func closeAtEnd(ctx context.Context, id string, result io.Closer, err error) {
+	if err == nil {
+		grants.Store(id, result)
+		emit("granted", id, fields{"tokens": fields{}})
+		<-ctx.Done()
+		err = result.Close()
+	}
+	report(id, err, nil)
 }
 
 // obeyForValues runs a command for values or a set of locks. The command `end` cancels the context.
@@ -208,6 +310,14 @@ func obeyForValues(ctx context.Context, c *synod.Client, words []string) {
 			err = key.Release()
 		}
 		report(id, err, nil)
+	case "register":
+		registration, err := c.Register(ctx, words[3], []byte(text(words[4])))
+		closeAtEnd(ctx, id, registration, err)
+	case "cache":
+		cache, err := c.Cache(ctx, text(words[3]), func(view map[string]synod.Value) { emitView(id, view) })
+		closeAtEnd(ctx, id, cache, err)
+	case "candidate":
+		closeAtEnd(ctx, id, c.Candidate(words[3]), nil)
 	case "update":
 		stored, err := c.Update(context.Background(), words[3], func(old synod.Value) ([]byte, error) {
 			emit("granted", id, fields{"tokens": fields{}})
