@@ -129,6 +129,12 @@ public final class Candidacy implements AutoCloseable {
         return "candidate " + key.owner() + " in election " + key.name() + " of session " + session.number();
     }
 
+    /** Unlike {@link #leadership}, this is already set when the listener is called. */
+    @Nullable
+    Leadership currentLeadership() {
+        return standing.current;
+    }
+
     Session session() {
         return session;
     }
@@ -150,7 +156,7 @@ public final class Candidacy implements AutoCloseable {
 
     /** Turns the events of the claim and of the session into calls of the listener. Runs on the loop. */
     private final class ListenerAdapter implements Owned, ClaimOwner {
-        private @Nullable Leadership current;
+        private volatile @Nullable Leadership current;
         /**
          * The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed.
          */

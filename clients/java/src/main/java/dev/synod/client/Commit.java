@@ -1,10 +1,10 @@
 package dev.synod.client;
 
-import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 public final class Commit {
     private final Coordination coordination;
     private final CommitRequest.Builder made = CommitRequest.newBuilder();
+    private Fences fences;
 
-    Commit(Coordination coordination) {
+    Commit(Coordination coordination, Fences fences) {
         this.coordination = coordination;
+        this.fences = fences;
     }
 
     /** Adds conditions. A commit can have at most 128. */
@@ -48,7 +50,7 @@ public final class Commit {
      * Adds the check that this lock is still held. Otherwise the transaction fails with FENCING_TOKEN_STALE.
      */
     public Commit whileHeld(LockHandle lock) {
-        return fence(ClaimKind.CLAIM_KIND_LOCK, lock.name(), lock.fencingToken());
+        return with(fences.and(lock));
     }
 
     /**
@@ -56,8 +58,7 @@ public final class Commit {
      * FENCING_TOKEN_STALE.
      */
     public Commit whileHeld(LockSet locks) {
-        locks.names().forEach(name -> fence(ClaimKind.CLAIM_KIND_LOCK, name, locks.fencingToken(name)));
-        return this;
+        return with(fences.and(locks));
     }
 
     /**
@@ -65,7 +66,7 @@ public final class Commit {
      * FENCING_TOKEN_STALE.
      */
     public Commit whileHeld(Run run) {
-        return fence(ClaimKind.CLAIM_KIND_LOCK, run.name(), run.fencingToken());
+        return with(fences.and(run));
     }
 
     /**
@@ -73,7 +74,7 @@ public final class Commit {
      * with FENCING_TOKEN_STALE.
      */
     public Commit whileHeld(Shard shard) {
-        return fence(ClaimKind.CLAIM_KIND_LOCK, shard.lock(), shard.fencingToken());
+        return with(fences.and(shard));
     }
 
     /**
@@ -81,7 +82,15 @@ public final class Commit {
      * FENCING_TOKEN_STALE.
      */
     public Commit whileHeld(Leadership leadership) {
-        return fence(ClaimKind.CLAIM_KIND_ELECTION, leadership.election(), leadership.fencingToken());
+        return with(fences.and(leadership));
+    }
+
+    /**
+     * Adds the check that this candidate still has the leadership that it has when the transaction is run. If
+     * it has none, the transaction fails with NOT_LEADER, and is not sent.
+     */
+    public Commit whileHeld(Candidacy candidacy) {
+        return with(fences.and(candidacy));
     }
 
     /**
@@ -89,7 +98,15 @@ public final class Commit {
      * transaction fails with FENCING_TOKEN_STALE.
      */
     public Commit whileValid(NamedLockToken lock) {
-        return fence(ClaimKind.CLAIM_KIND_LOCK, lock.lock(), lock.token());
+        return with(fences.and(lock));
+    }
+
+    /**
+     * Adds the check that this token of an election is valid, whichever client leads. Otherwise the
+     * transaction fails with FENCING_TOKEN_STALE.
+     */
+    public Commit whileValid(ElectionToken leader) {
+        return with(fences.and(leader));
     }
 
     /**
@@ -101,22 +118,31 @@ public final class Commit {
     public record NamedLockToken(String lock, FencingToken token) {}
 
     /**
+     * A fencing token with the name of its election, for example from another process that leads.
+     *
+     * @param election the name of the election
+     * @param token the fencing token of the leadership
+     */
+    public record ElectionToken(String election, FencingToken token) {}
+
+    /**
      * Runs the transaction.
      *
      * @throws CoordinationException FENCING_TOKEN_STALE if a lock or leadership has ended;
      *     {@link CoordinationException#current} is the newest token
      */
     public CommitResult run() {
-        return Client.awaitBriefly(sent(), true);
+        return Client.awaitBriefly(fences.send(this::sent), true);
     }
 
     /** Runs the transaction as {@link #run} does, without blocking the thread. */
     public CompletableFuture<CommitResult> runAsync() {
-        return coordination.client().handedOut(sent());
+        return coordination.client().handedOut(fences.send(this::sent));
     }
 
-    private CompletableFuture<CommitResult> sent() {
-        CommitRequest fixed = made.setNamespace(coordination.client().namespace()).build();
+    private CompletableFuture<CommitResult> sent(List<Fence> tokens) {
+        CommitRequest fixed = made.setNamespace(coordination.client().namespace())
+                .clearFences().addAllFences(tokens).build();
         CoordinationException tooLarge = RequestSize.refusal(fixed, Stream.concat(
                 fixed.getComparesList().stream().map(Compare::getValue),
                 Stream.concat(fixed.getSuccessList().stream(), fixed.getFailureList().stream())
@@ -131,8 +157,8 @@ public final class Commit {
                 .thenApply(answer -> CommitResult.of(answer, coordination.client().own()));
     }
 
-    private Commit fence(ClaimKind kind, String name, FencingToken token) {
-        made.addFences(Fence.newBuilder().setKind(kind).setName(name).setFencingToken(token.value()));
+    private Commit with(Fences more) {
+        fences = more;
         return this;
     }
 }

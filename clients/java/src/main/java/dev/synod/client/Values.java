@@ -6,6 +6,7 @@ import dev.synod.coordination.v1.DeleteRangeResponse;
 import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.DeleteValueResponse;
 import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.ListValuesResponse;
@@ -38,9 +39,57 @@ public final class Values {
     private static final long PAUSE_NANOS_MAX = 250_000_000;
 
     private final Coordination coordination;
+    private final Fences fences;
 
-    Values(Coordination coordination) {
+    Values(Coordination coordination, Fences fences) {
         this.coordination = coordination;
+        this.fences = fences;
+    }
+
+    /**
+     * Returns these values with a fence: each write of the result takes effect only while the lock is held,
+     * and fails with FENCING_TOKEN_STALE otherwise. Earlier fences also apply. This instance does not change.
+     */
+    public Values whileHeld(LockHandle lock) {
+        return new Values(coordination, fences.and(lock));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for all locks of a set. */
+    public Values whileHeld(LockSet locks) {
+        return new Values(coordination, fences.and(locks));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for a run of a job. */
+    public Values whileHeld(Run run) {
+        return new Values(coordination, fences.and(run));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for a shard, which is also held during a move. */
+    public Values whileHeld(Shard shard) {
+        return new Values(coordination, fences.and(shard));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for one leadership. */
+    public Values whileHeld(Leadership leadership) {
+        return new Values(coordination, fences.and(leadership));
+    }
+
+    /**
+     * As {@link #whileHeld(LockHandle)}, for the leadership that the candidate has when a call begins. If it
+     * has none, the call fails with NOT_LEADER, and nothing is sent.
+     */
+    public Values whileHeld(Candidacy candidacy) {
+        return new Values(coordination, fences.and(candidacy));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for the token of a lock that any client holds. */
+    public Values whileValid(Commit.NamedLockToken lock) {
+        return new Values(coordination, fences.and(lock));
+    }
+
+    /** As {@link #whileHeld(LockHandle)}, for the token of an election in which any client leads. */
+    public Values whileValid(Commit.ElectionToken leader) {
+        return new Values(coordination, fences.and(leader));
     }
 
     /** Returns the value of a key. The read is linearizable. */
@@ -164,13 +213,14 @@ public final class Values {
      *     {@link CoordinationException#maybeApplied}
      */
     public Value update(String key, Function<Optional<Value>, Value> change) {
+        List<Fence> tokens = fences.now();
         long began = client().time().nanos();
         for (long pauseNanos = PAUSE_NANOS_MIN;; pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX)) {
             Optional<KeyValue> current = get(key);
             Value next = change.apply(current.map(KeyValue::value));
             try {
                 long revision = current.map(KeyValue::modRevision).orElse(0L);
-                Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision)), true);
+                Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true);
                 return next;
             } catch (CoordinationException refused) {
                 if (refused.reason() != ErrorReason.ERROR_REASON_REVISION_MISMATCH || refused.maybeApplied()
@@ -203,24 +253,28 @@ public final class Values {
      * @return the number of deleted keys
      */
     public int deleteAll(KeyRange range) {
-        CompletableFuture<DeleteRangeResponse> sent = coordination.changing(
+        var keys = range.proto();
+        CompletableFuture<DeleteRangeResponse> sent = fences.send(tokens -> coordination.changing(
                 ValueServiceGrpc.getDeleteRangeMethod(),
                 (session, request) -> DeleteRangeRequest.newBuilder()
                         .setNamespace(client().namespace()).setSessionId(session).setRequest(request)
-                        .setRange(range.proto()).build());
+                        .setRange(keys).addAllFences(tokens).build()));
         return Client.awaitBriefly(sent, true).getDeleted();
     }
 
     /** Returns a new transaction, to which you add conditions and operations. */
     public Commit commit() {
-        return new Commit(coordination);
+        return new Commit(coordination, fences);
     }
 
     /**
      * Deletes the history before {@code revision} in all namespaces. The cluster does this itself after five
      * minutes.
+     *
+     * @throws IllegalStateException if these values have a fence, which this call cannot check
      */
     public void compact(long revision) {
+        refuseFences("compact");
         // A second attempt changes nothing, so this can be sent like a read.
         Client.awaitBriefly(Attempts.read(client(), ValueServiceGrpc.getCompactHistoryMethod(),
                 CompactHistoryRequest.newBuilder()
@@ -246,6 +300,13 @@ public final class Values {
 
     private Client client() {
         return coordination.client();
+    }
+
+    private void refuseFences(String call) {
+        if (!fences.isEmpty()) {
+            throw new IllegalStateException(
+                    "%s cannot be fenced; call it on values without whileHeld or whileValid".formatted(call));
+        }
     }
 
     private String checked(String key) {
@@ -290,9 +351,14 @@ public final class Values {
 
     private CompletableFuture<PutValueResponse> stored(
             String key, Value value, long boundTo, OptionalLong ifModRevision) {
+        return fences.send(tokens -> stored(key, value, boundTo, ifModRevision, tokens));
+    }
+
+    private CompletableFuture<PutValueResponse> stored(
+            String key, Value value, long boundTo, OptionalLong ifModRevision, List<Fence> tokens) {
         PutValueRequest.Builder made = PutValueRequest.newBuilder()
                 .setNamespace(client().namespace()).setKey(checked(key)).setValue(value.proto())
-                .setBoundSessionId(boundTo);
+                .setBoundSessionId(boundTo).addAllFences(tokens);
         ifModRevision.ifPresent(made::setIfModRevision);
         PutValueRequest fixed = made.build();
         CoordinationException tooLarge = RequestSize.refusal(fixed, Stream.of(value.proto()));
@@ -305,9 +371,9 @@ public final class Values {
 
     private CompletableFuture<DeleteValueResponse> deleted(String key) {
         String name = checked(key);
-        return coordination.changing(ValueServiceGrpc.getDeleteValueMethod(),
+        return fences.send(tokens -> coordination.changing(ValueServiceGrpc.getDeleteValueMethod(),
                 (session, request) -> DeleteValueRequest.newBuilder()
                         .setNamespace(client().namespace()).setSessionId(session).setRequest(request)
-                        .setKey(name).build());
+                        .setKey(name).addAllFences(tokens).build()));
     }
 }
