@@ -1,5 +1,7 @@
 package dev.synod.client;
 
+import java.util.Objects;
+
 /** A candidate for an election, which is not started yet. Instances are immutable. */
 public final class Candidate {
     private static final LeadershipListener SILENT = new LeadershipListener() {
@@ -27,6 +29,7 @@ public final class Candidate {
      * value has at most 1 MiB.
      */
     public Candidate proclaiming(Value proclaimed) {
+        Objects.requireNonNull(proclaimed, "the value is null");
         return new Candidate(coordination, election, name, proclaimed);
     }
 
@@ -40,6 +43,7 @@ public final class Candidate {
      * method returns at once; if the sidecar is not ready, the client waits for it in the background.
      */
     public Candidacy start(LeadershipListener listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         return new Candidacy(coordination.client(), coordination.session(),
                 new Owned.Key(true, election, name), value, listener).started();
     }

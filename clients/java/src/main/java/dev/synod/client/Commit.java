@@ -5,7 +5,9 @@ import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -13,6 +15,8 @@ import java.util.stream.Stream;
  * They all take effect at one revision, or not at all. Use an instance in one thread only.
  */
 public final class Commit {
+    private static final Set<String> WARNED_PLACES = ConcurrentHashMap.newKeySet();
+
     private final Coordination coordination;
     private final CommitRequest.Builder made = CommitRequest.newBuilder();
     private Fences fences;
@@ -22,8 +26,14 @@ public final class Commit {
         this.fences = fences;
     }
 
-    /** Adds conditions. A commit can have at most 128. */
+    /**
+     * Adds conditions. A commit can have at most 128. A call without any is probably a mistake, so the client
+     * logs one warning for each place in the program.
+     */
     public Commit when(Condition... conditions) {
+        if (conditions.length == 0) {
+            warnOfNoCondition();
+        }
         for (Condition condition : conditions) {
             made.addCompares(condition.proto());
         }
@@ -155,6 +165,17 @@ public final class Commit {
                         (session, request) -> fixed.toBuilder().setSessionId(session).setRequest(request)
                                 .build())
                 .thenApply(answer -> CommitResult.of(answer, coordination.client().own()));
+    }
+
+    private void warnOfNoCondition() {
+        String place = StackWalker.getInstance().walk(frames -> frames
+                .filter(frame -> !frame.getClassName().equals(Commit.class.getName()))
+                .findFirst().map(String::valueOf).orElse("an unknown place"));
+        if (WARNED_PLACES.add(place)) {
+            coordination.client().warn("""
+                    when() at %s has no condition, so it checks nothing; pass at least one, or leave the \
+                    call out""".formatted(place));
+        }
     }
 
     private Commit with(Fences more) {

@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.coordination.v1.ObserveElectionRequest;
 import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -64,6 +65,7 @@ public final class Election {
      * listener may miss states in between.
      */
     public Watch observe(Consumer<ElectionView> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         Client client = coordination.client();
         ObserveElectionRequest request = ObserveElectionRequest.newBuilder()
                 .setNamespace(client.namespace()).setName(name)

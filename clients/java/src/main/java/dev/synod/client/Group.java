@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.WatchGroupResponse;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +99,7 @@ public final class Group {
      * @throws IllegalStateException if this group has no shards, or the client has a replica in it already
      */
     public Replica start(ShardTask task) {
+        Objects.requireNonNull(task, "the task is null");
         requireShards();
         return replica(task);
     }
@@ -166,6 +168,7 @@ public final class Group {
      * a time and in order, on a separate thread. The watch outlasts outages, and may skip states.
      */
     public Watch watch(Consumer<GroupView> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         WatchGroupRequest request = WatchGroupRequest.newBuilder().setNamespace(client.namespace())
                 .setName(spec.getName()).setBookmarkInterval(ResumingStream.Bookmarks.RARE.interval())
                 .build();

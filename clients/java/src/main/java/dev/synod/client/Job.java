@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import dev.synod.coordination.v1.JobSpec;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -64,6 +65,7 @@ public final class Job {
      * @throws CoordinationException if the sidecar refuses the job, for example because of its schedule
      */
     public ScheduledJob start(JobTask<?> task) {
+        Objects.requireNonNull(task, "the task is null");
         jobs.check(spec);
         return new ScheduledJob(jobs, spec, task);
     }
@@ -76,6 +78,7 @@ public final class Job {
      * @throws LockLostException if the run was lost before the task returned
      */
     public <X extends Exception> boolean runDue(JobTask<X> task) throws X, InterruptedException {
+        Objects.requireNonNull(task, "the task is null");
         Optional<Run> due = dueRun();
         if (due.isPresent()) {
             due.get().perform(task);

@@ -3,6 +3,7 @@ package dev.synod.client;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -88,6 +89,7 @@ public final class LockHandle implements AutoCloseable {
      * close the handle.
      */
     public LockHandle onLost(Consumer<Loss> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         lock.lock();
         try {
             if (closed) {
@@ -127,6 +129,7 @@ public final class LockHandle implements AutoCloseable {
      * @param reason the text of the {@link Loss}
      */
     public void revoke(String reason) {
+        Objects.requireNonNull(reason, "the reason is null");
         signal(reason);
         Future<?> limit = claim.client().loop().schedule(this::release, claim.session().ttl().toNanos());
         Futures.whenDone(released, (nothing, failure) -> limit.cancel(false));

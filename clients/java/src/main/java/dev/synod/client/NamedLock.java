@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.ReadOptions;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -45,6 +46,7 @@ public final class NamedLock {
 
     /** Returns this lock with another mode. For a semaphore, call {@link #permits} instead. */
     public NamedLock mode(LockMode other) {
+        Objects.requireNonNull(other, "the mode is null");
         return new NamedLock(coordination, name, other, permits, owner);
     }
 
@@ -131,6 +133,7 @@ public final class NamedLock {
      */
     public <R, X extends Exception> R call(Duration wait, LockTask<R, X> task)
             throws X, InterruptedException {
+        Objects.requireNonNull(task, "the task is null");
         try (LockHandle handle = acquire(wait)) {
             return LockedCall.run(handle, task);
         }
@@ -191,6 +194,7 @@ public final class NamedLock {
      * may miss states in between.
      */
     public Watch watch(Consumer<LockView> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         Client client = coordination.client();
         WatchLockRequest request = WatchLockRequest.newBuilder()
                 .setNamespace(client.namespace()).setName(name)

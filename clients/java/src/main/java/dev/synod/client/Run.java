@@ -4,6 +4,7 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -92,6 +93,7 @@ public final class Run {
      * task fails, or if its job or client is closed.
      */
     public Run onLost(Consumer<Loss> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         hold.onLost(listener);
         return this;
     }

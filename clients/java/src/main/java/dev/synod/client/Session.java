@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -167,12 +168,14 @@ public final class Session {
      * thread. The client reports JEOPARDY before the guarantee ends.
      */
     public Subscription onState(Consumer<SessionStatus> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         return added(stateListeners,
                 new StateListener(client.callbacks().newQueue(), listener, within -> {}));
     }
 
     /** Calls {@code listener} when the sidecar announces that it stops within the given time. */
     public Subscription onDraining(Consumer<Duration> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         return added(drainListeners,
                 new StateListener(client.callbacks().newQueue(), status -> {}, listener));
     }

@@ -91,6 +91,7 @@ public final class Shard {
      * {@link Loss.Kind#MOVED} if it moves. A loss during a move only interrupts the task again.
      */
     public Shard onLost(Consumer<Loss> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
         hold.onLost(listener);
         return this;
     }

@@ -19,8 +19,16 @@ public final class Value {
         return new Value(ByteString.copyFrom(bytes));
     }
 
-    /** Returns a value with {@code text} in UTF-8. */
+    /**
+     * Returns a value with {@code text} in UTF-8.
+     *
+     * @throws IllegalArgumentException if the text has half of a surrogate pair, which UTF-8 cannot represent
+     */
     public static Value of(String text) {
+        if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
+            throw new IllegalArgumentException(
+                    "the text has half of a surrogate pair, which UTF-8 cannot store; pass bytes instead");
+        }
         return new Value(ByteString.copyFromUtf8(text));
     }
 

@@ -113,7 +113,7 @@ public final class Values {
     }
 
     /**
-     * Returns the value that a key had at {@code revision}.
+     * Returns the value that a key had at {@code revision}, where 0 stands for the newest.
      *
      * @throws CoordinationException REVISION_COMPACTED if that history was deleted, REVISION_FUTURE if the
      *     cluster has not reached the revision
@@ -138,7 +138,7 @@ public final class Values {
     }
 
     /**
-     * Returns the keys and values that a range had at {@code revision}.
+     * Returns the keys and values that a range had at {@code revision}, where 0 stands for the newest.
      *
      * @throws CoordinationException REVISION_COMPACTED if that history was deleted, REVISION_FUTURE if the
      *     cluster has not reached the revision
@@ -295,6 +295,8 @@ public final class Values {
      *     + 1 after a list; 0 for all changes from now on
      */
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
+        Objects.requireNonNull(range, "the range is null");
+        Objects.requireNonNull(listener, "the listener is null");
         return new ValueWatch(client(), range, fromRevision, listener).opened();
     }
 
