@@ -44,6 +44,11 @@ record Client(Link link, Loop loop, Callbacks callbacks, Time time, String names
         return handedOut(inner, result -> {});
     }
 
+    /** Returns the future of a write for the application. */
+    <T> CompletableFuture<T> writeHandedOut(CompletableFuture<T> inner) {
+        return TaskWrites.counted(handedOut(inner));
+    }
+
     private <T> BiConsumer<T, @Nullable Throwable> onCallbackThread(
             BiConsumer<T, @Nullable Throwable> action) {
         return (result, failure) -> callbacks.execute(() -> action.accept(result, failure));
@@ -74,7 +79,7 @@ record Client(Link link, Loop loop, Callbacks callbacks, Time time, String names
      */
     static <T> T awaitBriefly(CompletableFuture<T> future, boolean changes) {
         try {
-            return await(future);
+            return await(changes ? TaskWrites.counted(future) : future);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new CoordinationException(io.grpc.Status.Code.CANCELLED,

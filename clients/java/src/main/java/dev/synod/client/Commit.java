@@ -147,7 +147,7 @@ public final class Commit {
 
     /** Runs the transaction as {@link #run} does, without blocking the thread. */
     public CompletableFuture<CommitResult> runAsync() {
-        return coordination.client().handedOut(fences.send(this::sent));
+        return coordination.client().writeHandedOut(fences.send(this::sent));
     }
 
     private CompletableFuture<CommitResult> sent(List<Fence> tokens) {

@@ -14,16 +14,17 @@ final class LockedCall {
             throw new InterruptedException();
         }
         CompletableFuture<Outcome<R>> ended = new CompletableFuture<>();
-        VirtualThreads.start(() -> ended.complete(outcome(handle, task)), "synod-locked");
+        var writes = new TaskWrites(handle::isHeld);
+        VirtualThreads.start(() -> ended.complete(outcome(handle, task, writes)), "synod-locked");
         Outcome<R> outcome;
         try {
             outcome = ended.get();
         } catch (InterruptedException interrupted) {
             // The lock must not be released while the task still runs.
             handle.signal("its task was cancelled");
-            ended.join();
+            Outcome<R> cancelled = ended.join();
             handle.revoke("its task was cancelled");
-            throw interrupted;
+            throw TaskWrites.explained(interrupted, cancelled.lost == null ? cancelled.failure : cancelled.lost);
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
         }
@@ -31,9 +32,6 @@ final class LockedCall {
             handle.revoke("its task has failed"); // work that the task has started may still run
         }
         if (outcome.lost != null) {
-            if (outcome.failure != null) {
-                outcome.lost.addSuppressed(outcome.failure);
-            }
             throw outcome.lost;
         }
         if (outcome.failure != null) {
@@ -50,7 +48,9 @@ final class LockedCall {
     private record Outcome<R>(
             @Nullable R result, @Nullable Throwable failure, @Nullable LockLostException lost) {}
 
-    private static <R, X extends Exception> Outcome<R> outcome(LockHandle handle, LockTask<R, X> task) {
+    private static <R, X extends Exception> Outcome<R> outcome(
+            LockHandle handle, LockTask<R, X> task, TaskWrites writes) {
+        writes.enter();
         R result = null;
         Throwable failure = null;
         Thread thread = Thread.currentThread();
@@ -65,7 +65,7 @@ final class LockedCall {
             handle.ensureHeld();
             return new Outcome<>(result, failure, null);
         } catch (LockLostException lost) {
-            return new Outcome<>(result, failure, lost);
+            return new Outcome<>(result, failure, lost.ofTask(writes, failure));
         }
     }
 

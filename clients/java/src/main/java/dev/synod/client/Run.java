@@ -143,8 +143,9 @@ public final class Run {
     /** Runs the task on a separate thread, so that no interrupt of the client reaches the caller. */
     <X extends Exception> void perform(JobTask<X> task) throws X, InterruptedException {
         CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
+        var writes = new TaskWrites(this::isHeld);
         try {
-            VirtualThreads.start(() -> ended.complete(failureOf(task)), "synod-run");
+            VirtualThreads.start(() -> ended.complete(failureOf(task, writes)), "synod-run");
         } catch (RuntimeException | Error noThread) {
             hold.end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
             throw noThread;
@@ -156,7 +157,7 @@ public final class Run {
             hold.finish(new Loss(Loss.Kind.RELEASED, "its task was cancelled"));
             failure = ended.join().filter(thrown -> !(thrown instanceof LockLostException));
             if (failure.isEmpty()) {
-                throw interrupted;
+                throw TaskWrites.explained(interrupted, ended.join().orElse(null));
             }
             Thread.currentThread().interrupt();
         } catch (ExecutionException never) {
@@ -167,7 +168,8 @@ public final class Run {
         }
     }
 
-    private Optional<Throwable> failureOf(JobTask<?> task) {
+    private Optional<Throwable> failureOf(JobTask<?> task, TaskWrites writes) {
+        writes.enter();
         Thread thread = Thread.currentThread();
         hold.worker = thread;
         onLost(loss -> thread.interrupt());
@@ -188,8 +190,7 @@ public final class Run {
                 return Optional.of(thrown);
             }
             var lost = new LockLostException(toString(), hold.lost.getNow(Loss.GUARANTEE_ENDED));
-            lost.addSuppressed(thrown);
-            return Optional.of(lost);
+            return Optional.of(lost.ofTask(writes, thrown));
         } finally {
             end(outcome, error);
         }

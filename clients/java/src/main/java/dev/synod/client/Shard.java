@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Shard {
     private static final System.Logger LOG = System.getLogger("dev.synod.client");
-    /** The causes of an exception can form a cycle. */
-    private static final int CAUSES_MAX = 16;
 
     private final String group;
     private final StreamHold hold;
@@ -189,8 +186,7 @@ public final class Shard {
     }
 
     private boolean reportsSignal(Throwable thrown) {
-        return (lastSignal() != null || !isHeld()) && Stream
-                .iterate(thrown, Objects::nonNull, Throwable::getCause).limit(CAUSES_MAX)
+        return (lastSignal() != null || !isHeld()) && TaskWrites.withCauses(thrown)
                 .anyMatch(cause -> cause instanceof InterruptedException
                         || cause instanceof InterruptedIOException
                         || cause instanceof ClosedByInterruptException

@@ -170,7 +170,7 @@ public final class Values {
 
     /** Sets the value of a key as {@link #put} does, without blocking the thread. */
     public CompletableFuture<Long> putAsync(String key, Value value) {
-        return client().handedOut(
+        return client().writeHandedOut(
                 stored(key, value, 0, OptionalLong.empty()).thenApply(PutValueResponse::getRevision));
     }
 
@@ -244,7 +244,7 @@ public final class Values {
 
     /** Deletes a key as {@link #delete} does, without blocking the thread. */
     public CompletableFuture<Boolean> deleteAsync(String key) {
-        return client().handedOut(deleted(key).thenApply(DeleteValueResponse::getDeleted));
+        return client().writeHandedOut(deleted(key).thenApply(DeleteValueResponse::getDeleted));
     }
 
     /**
