@@ -101,13 +101,16 @@ final class ResumingStream<Q, R extends MessageLite> {
     }
 
     void close() {
-        client.loop().execute(() -> {
-            closed = true;
-            if (timer != null) {
-                timer.cancel(false);
-            }
-            cut("the client closed the stream");
-        });
+        client.loop().execute(this::closeHere);
+    }
+
+    /** As {@link #close}, on the loop. The handler gets no further message. */
+    void closeHere() {
+        closed = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        cut("the client closed the stream");
     }
 
     /** Whether the listener has caught up, and the stream has not broken since. Any thread may call it. */

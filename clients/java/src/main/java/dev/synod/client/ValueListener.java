@@ -9,8 +9,8 @@ public interface ValueListener {
     /**
      * Reports changes in order, each of them once. A call contains all changes of one or more revisions.
      *
-     * <p>If this method throws, the exception goes to the thread's handler for uncaught exceptions. The watch
-     * continues with the next changes, and does not deliver these again.
+     * <p>If this method throws, the exception goes to the thread's handler for uncaught exceptions, and the
+     * client logs the revisions. The watch continues with the next changes, and does not deliver these again.
      *
      * @param changes the changes, at least one
      * @param revision the watch has reported all changes of the range up to this revision
@@ -24,10 +24,10 @@ public interface ValueListener {
     default void onProgress(long revision) {}
 
     /**
-     * Reports that the watch has ended, because the history that it needs was deleted. List the range again,
-     * and start a new watch after the revision of the list.
+     * Reports that the watch has ended, because the history that it needs was deleted, or the cluster was
+     * created again. List the range again, and start a new watch after the revision of the list.
      *
-     * @param lowestRevision the lowest revision that can still be read
+     * @param lowestRevision the lowest revision that can still be read; 0 for a cluster that was created again
      */
     void onCompacted(long lowestRevision);
 }

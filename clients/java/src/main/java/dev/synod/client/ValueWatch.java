@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.ValueEvent;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,8 @@ final class ValueWatch implements Watch {
      * loop.
      */
     private long from;
+    /** The cluster to which {@link #from} belongs; empty until a sidecar has named it. On the loop. */
+    private String clusterId = "";
 
     ValueWatch(Client client, KeyRange range, long from, ValueListener listener) {
         this.client = client;
@@ -91,9 +94,36 @@ final class ValueWatch implements Watch {
         });
     }
 
+    /** A program may rely on the watch to continue after an exception, so this only names the gap. */
+    private void report(List<ValueChange> changes, long revision) {
+        try {
+            listener.onChanges(changes, revision);
+        } catch (Throwable failure) {
+            client.warn("""
+                    the listener of a watch has failed with the changes of the revisions %s to %s, and does \
+                    not get them again; to keep a copy of values, use Values.cache: %s"""
+                    .formatted(changes.get(0).revision(), revision, StreamHold.textOf(failure)));
+            throw failure;
+        }
+    }
+
+    private boolean isOtherCluster(String named) {
+        if (clusterId.isEmpty()) {
+            clusterId = named;
+        }
+        return !named.isEmpty() && !named.equals(clusterId);
+    }
+
     private final class Events implements ResumingStream.Handler<WatchValuesResponse> {
         @Override
         public void heard(WatchValuesResponse message, Runnable more) {
+            if (isOtherCluster(message.getCreated().getClusterId())) {
+                stream.closeHere();
+                refused(new CoordinationException(Status.Code.OUT_OF_RANGE,
+                        ErrorReason.ERROR_REASON_REVISION_COMPACTED,
+                        "the cluster was created again, so the watch cannot continue; list the values again"));
+                return;
+            }
             List<ValueChange> fresh = new ArrayList<>();
             for (ValueEvent event : message.getChanges().getEventsList()) {
                 ValueChange change = change(event);
@@ -106,7 +136,7 @@ final class ValueWatch implements Watch {
             // A watch may begin in the future: earlier changes are not missing.
             from = Math.max(from, revision + 1);
             if (!fresh.isEmpty()) {
-                deliver(() -> listener.onChanges(List.copyOf(fresh), revision), more);
+                deliver(() -> report(List.copyOf(fresh), revision), more);
             } else if (message.hasBookmark()) {
                 deliver(() -> listener.onProgress(revision), more);
             } else {

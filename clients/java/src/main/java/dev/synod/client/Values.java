@@ -282,7 +282,10 @@ public final class Values {
                 true);
     }
 
-    /** Reports all changes of a range from now on. */
+    /**
+     * Reports all changes of a range from now on. The watch begins in the background, so it may miss a write
+     * before {@link Watch#isCurrent} is first true. To avoid that, pass a revision.
+     */
     public Watch watch(KeyRange range, ValueListener listener) {
         return watch(range, 0, listener);
     }
