@@ -35,6 +35,7 @@ public final class Coordination implements AutoCloseable {
     private final Client client;
     private final HoldStreams streams;
     private final Replicas replicas;
+    private final Turns turns;
     private final Session.@Nullable Settings settings;
     private final Duration connectTimeout;
     private final ReentrantLock renewing = new ReentrantLock();
@@ -49,6 +50,7 @@ public final class Coordination implements AutoCloseable {
         this.client = client;
         this.streams = streams;
         replicas = new Replicas(streams);
+        turns = new Turns(client);
         this.settings = settings;
         this.connectTimeout = connectTimeout;
     }
@@ -233,6 +235,10 @@ public final class Coordination implements AutoCloseable {
 
     Client client() {
         return client;
+    }
+
+    Turns turns() {
+        return turns;
     }
 
     /** Sends a command: with a request id of the session, or without one if the client has no session. */

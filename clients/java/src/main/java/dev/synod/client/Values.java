@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.DeleteValueResponse;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.PutValueRequest;
@@ -18,8 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +33,6 @@ import org.jspecify.annotations.Nullable;
  * called on any thread.
  */
 public final class Values {
-    /** The range of the longest pause between two attempts of an update. */
-    private static final long PAUSE_NANOS_MIN = 10_000_000;
-    private static final long PAUSE_NANOS_MAX = 250_000_000;
-
     private final Coordination coordination;
     private final Fences fences;
 
@@ -207,30 +202,49 @@ public final class Values {
      * it starts again after a pause, so {@code change} may be called several times. It gets an empty value if
      * the key does not exist. At most one result is stored.
      *
+     * <p>Updates of one key in one client take turns, each for at most a second. The wait for a turn counts
+     * towards the timeout only while no earlier update succeeds.
+     *
      * @return the stored value
      * @throws CoordinationException REVISION_MISMATCH if others changed the key first for the whole timeout
      *     of calls. After an error, nothing was stored unless it has
      *     {@link CoordinationException#maybeApplied}
      */
     public Value update(String key, Function<Optional<Value>, Value> change) {
+        Objects.requireNonNull(change, "the function is null");
+        checked(key);
         List<Fence> tokens = fences.now();
-        long began = client().time().nanos();
-        for (long pauseNanos = PAUSE_NANOS_MIN;; pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX)) {
-            Optional<KeyValue> current = get(key);
-            Value next = change.apply(current.map(KeyValue::value));
+        return Update.repeat(client(), coordination.turns(), update -> {
+            GetValueResponse current = Client.awaitBriefly(
+                    read(key, ReadLevel.linearizable(), 0, update.takeTurnToRead(key)), false);
+            Value next = Objects.requireNonNull(change.apply(valueOf(current)),
+                    "the function of the update has returned null; to delete a key, use transact");
             try {
-                long revision = current.map(KeyValue::modRevision).orElse(0L);
+                long revision = current.getValue().getModRevision();
                 Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true);
                 return next;
             } catch (CoordinationException refused) {
-                if (refused.reason() != ErrorReason.ERROR_REASON_REVISION_MISMATCH || refused.maybeApplied()
-                        || client().time().nanos() - began >= client().callNanos()) {
-                    throw refused;
-                }
+                throw refused.reason() == ErrorReason.ERROR_REASON_REVISION_MISMATCH && !refused.maybeApplied()
+                        ? new Update.Conflict(refused)
+                        : refused;
             }
-            // An interrupt ends the pause, and then the next read.
-            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(pauseNanos));
-        }
+        });
+    }
+
+    /**
+     * Runs {@code function}, and stores all its writes at one revision if nobody has changed a key that it has
+     * read. Otherwise it starts again as {@link #update} does, so the function may be called several times, and
+     * should have no other effects. It can read 128 keys, and write 128. If it throws, nothing is stored.
+     *
+     * @return the result of the function, which may be null
+     * @throws CoordinationException as {@link #update} does
+     */
+    public <R extends @Nullable Object> R transact(Function<Transaction, R> function) {
+        Objects.requireNonNull(function, "the function is null");
+        var fixed = new Fences(fences.now(), List.of());
+        return Update.repeat(client(), coordination.turns(),
+                update -> new Transaction(client().namespace(), this::readAt)
+                        .attempt(function, update, new Commit(coordination, fixed), !fixed.isEmpty()));
     }
 
     /**
@@ -319,13 +333,26 @@ public final class Values {
     }
 
     private CompletableFuture<Optional<KeyValue>> got(String key, ReadLevel level, long revision) {
-        GetValueRequest request = GetValueRequest.newBuilder()
-                .setNamespace(client().namespace()).setKey(checked(key)).setAtRevision(revision)
-                .setRead(level.proto()).build();
-        return Attempts.read(client(), ValueServiceGrpc.getGetValueMethod(), request)
+        return read(key, level, revision, client().callNanos())
                 .thenApply(answer -> answer.getFound()
                         ? Optional.of(KeyValue.of(answer.getValue(), client().own()))
                         : Optional.empty());
+    }
+
+    private GetValueResponse readAt(String key, long revision) {
+        return Client.awaitBriefly(read(key, ReadLevel.linearizable(), revision, client().callNanos()), false);
+    }
+
+    private CompletableFuture<GetValueResponse> read(
+            String key, ReadLevel level, long revision, long timeoutNanos) {
+        GetValueRequest request = GetValueRequest.newBuilder()
+                .setNamespace(client().namespace()).setKey(checked(key)).setAtRevision(revision)
+                .setRead(level.proto()).build();
+        return Attempts.read(client(), ValueServiceGrpc.getGetValueMethod(), request, timeoutNanos);
+    }
+
+    static Optional<Value> valueOf(GetValueResponse answer) {
+        return answer.getFound() ? Optional.of(new Value(answer.getValue().getValue())) : Optional.empty();
     }
 
     private Listing listed(KeyRange range, ReadLevel level, long revision, boolean keysOnly) {

@@ -1,0 +1,150 @@
+package dev.synod.client;
+
+import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.GetValueResponse;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads and writes of one attempt of {@link Values#transact}. If any of its methods fails, the attempt
+ * stores nothing, even if the function catches the exception. Any thread may use it until the function has
+ * ended; later calls throw an {@link IllegalStateException}.
+ */
+public final class Transaction {
+    private final String namespace;
+    /** Reads a key at a revision. */
+    private final BiFunction<String, Long, GetValueResponse> reader;
+    /** Held during each call, so that only one read can be the first. */
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Map<String, GetValueResponse> reads = new HashMap<>();
+    private final Map<String, Optional<Value>> writes = new LinkedHashMap<>();
+    /** The revision of the first read. */
+    private long revision;
+    private volatile @Nullable RuntimeException failure;
+    private volatile boolean isOver;
+
+    Transaction(String namespace, BiFunction<String, Long, GetValueResponse> reader) {
+        this.namespace = namespace;
+        this.reader = reader;
+    }
+
+    /**
+     * Returns the value of a key, or the result of this transaction's last write to it. All reads of one
+     * attempt show the same revision.
+     */
+    public Optional<Value> get(String key) {
+        return call(key, () -> {
+            Optional<Value> written = writes.get(key);
+            if (written != null) {
+                return written;
+            }
+            GetValueResponse found = reads.get(key);
+            return Values.valueOf(found == null ? read(key) : found);
+        });
+    }
+
+    /** Sets the value of a key when the transaction commits. The last write to a key counts. */
+    public void put(String key, Value value) {
+        call(key, () -> write(key, Optional.of(Objects.requireNonNull(value, "the value is null"))));
+    }
+
+    /** Deletes a key when the transaction commits. The last write to a key counts. */
+    public void delete(String key) {
+        call(key, () -> write(key, Optional.empty()));
+    }
+
+    /** Runs the function, and commits its writes. {@code commit} has the fences, if there are any. */
+    <R extends @Nullable Object> R attempt(
+            Function<Transaction, R> function, Update update, Commit commit, boolean isFenced) {
+        R result = apply(function);
+        if (writes.isEmpty() && !isFenced) {
+            return result;
+        }
+        reads.forEach((key, found) -> commit
+                .when(Condition.modRevision(key, Condition.Is.EQUAL, found.getValue().getModRevision())));
+        writes.forEach((key, value) -> commit.then(
+                value.isPresent() ? Operation.put(key, value.get()) : Operation.delete(KeyRange.key(key))));
+        update.takeTurnToCommit(reads.keySet());
+        if (!commit.run().succeeded()) {
+            throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
+                    ErrorReason.ERROR_REASON_REVISION_MISMATCH,
+                    "other writes have changed the keys of the transaction in each attempt; nothing was stored"));
+        }
+        return result;
+    }
+
+    private <R extends @Nullable Object> R apply(Function<Transaction, R> function) {
+        R result;
+        try {
+            result = function.apply(this);
+        } catch (Exception thrown) { // Kotlin's functions also throw checked exceptions
+            startAgainIfCompacted();
+            throw thrown;
+        } finally {
+            isOver = true;
+        }
+        if (lock.hasQueuedThreads() || !lock.tryLock()) {
+            throw new IllegalStateException(
+                    "another thread still uses the transaction, so nothing was stored; let the function wait");
+        }
+        lock.unlock(); // the calls of other threads are now visible
+        startAgainIfCompacted();
+        RuntimeException ignored = failure;
+        if (ignored != null) {
+            throw ignored;
+        }
+        return result;
+    }
+
+    private void startAgainIfCompacted() {
+        if (failure instanceof CoordinationException known
+                && known.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
+            throw new Update.Conflict(known);
+        }
+    }
+
+    private Optional<Value> call(String key, Supplier<Optional<Value>> action) {
+        lock.lock();
+        try {
+            if (isOver) {
+                throw new IllegalStateException(
+                        "the function of this transaction has ended; use the transaction only inside it");
+            }
+            Names.checked("value", key, namespace);
+            return action.get();
+        } catch (RuntimeException failed) {
+            if (failure == null) {
+                failure = failed;
+            }
+            throw failed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private GetValueResponse read(String key) {
+        // At revision 0 no key exists, and a request for it would return the newest.
+        GetValueResponse found = !reads.isEmpty() && revision == 0
+                ? GetValueResponse.getDefaultInstance()
+                : reader.apply(key, revision);
+        if (reads.isEmpty()) {
+            revision = found.getRevision();
+        }
+        reads.put(key, found);
+        return found;
+    }
+
+    private Optional<Value> write(String key, Optional<Value> value) {
+        writes.put(key, value);
+        return value;
+    }
+}
