@@ -149,6 +149,10 @@ final class Link implements AutoCloseable {
         return current.managed.getState(false) == ConnectivityState.READY;
     }
 
+    boolean isClosed() {
+        return open.isEnded();
+    }
+
     /** Returns whether there is another endpoint. */
     boolean hasOthers() {
         return endpoints.size() > 1;

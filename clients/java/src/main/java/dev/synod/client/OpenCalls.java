@@ -22,6 +22,10 @@ final class OpenCalls {
         }
     }
 
+    boolean isEnded() {
+        return ended != null;
+    }
+
     /** Fails all running calls, and all that are added later. */
     void end(Supplier<? extends RuntimeException> failure) {
         ended = failure;

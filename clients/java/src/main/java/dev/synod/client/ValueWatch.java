@@ -30,13 +30,14 @@ final class ValueWatch implements Watch {
     private long from;
     /** The cluster to which {@link #from} belongs; empty until a sidecar has named it. On the loop. */
     private String clusterId = "";
+    private volatile boolean hasBroken;
 
-    ValueWatch(Client client, KeyRange range, long from, ValueListener listener) {
+    ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue) {
         this.client = client;
         this.range = range;
         this.from = from;
         this.listener = listener;
-        queue = client.callbacks().newWatchQueue();
+        this.queue = queue;
         bookmarks = hearsProgress(listener)
                 ? ResumingStream.Bookmarks.FREQUENT
                 : ResumingStream.Bookmarks.RARE;
@@ -74,6 +75,11 @@ final class ValueWatch implements Watch {
     @Override
     public boolean isCurrent() {
         return !ended.isDone() && stream.isCurrent();
+    }
+
+    /** Whether a stream of this watch has ever failed. */
+    boolean hasBroken() {
+        return hasBroken;
     }
 
     private WatchValuesRequest request() {
@@ -149,11 +155,12 @@ final class ValueWatch implements Watch {
 
         @Override
         public void broken(CoordinationException failure) {
-            // the next stream begins at the first revision that was not reported
+            hasBroken = true; // the next stream begins at the first revision that was not reported
         }
 
         @Override
         public void refused(CoordinationException failure) {
+            hasBroken = true;
             if (failure.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
                 deliver(() -> {
                     try {

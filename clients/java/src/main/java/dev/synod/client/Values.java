@@ -15,10 +15,12 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -314,7 +316,22 @@ public final class Values {
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
         Objects.requireNonNull(range, "the range is null");
         Objects.requireNonNull(listener, "the listener is null");
-        return new ValueWatch(client(), range, fromRevision, listener).opened();
+        return new ValueWatch(client(), range, fromRevision, listener, client().callbacks().newWatchQueue())
+                .opened();
+    }
+
+    /** Reads all values below a prefix, and keeps this copy current. It fails as {@link #list} does. */
+    public Cache cache(String prefix) {
+        return cache(prefix, values -> {});
+    }
+
+    /**
+     * As {@link #cache(String)}, and calls {@code listener} with each view, including the first, one call at a
+     * time and on a separate thread. The next view waits for the listener. Its exceptions are logged.
+     */
+    public Cache cache(String prefix, Consumer<Map<String, Value>> listener) {
+        Objects.requireNonNull(listener, "the listener is null");
+        return new Cache(client(), this, prefix, listener).opened();
     }
 
     private Client client() {
