@@ -75,7 +75,8 @@ public final class Cache implements AutoCloseable {
     public Optional<Value> get(String key) {
         if (!key.startsWith(prefix)) {
             throw new IllegalArgumentException(
-                    "the key \"%s\" is not in the cache of \"%s\"; pass the whole key".formatted(key, prefix));
+                    "the key \"%s\" is not in the cache of \"%s\"; pass the whole key".formatted(key,
+                            prefix));
         }
         return Optional.ofNullable(values().get(key));
     }
@@ -107,7 +108,8 @@ public final class Cache implements AutoCloseable {
             queue.add(() -> report(fixed));
         }
         listedNanos = client.time().nanos();
-        var next = new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
+        var next =
+                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
         watch = next;
         Futures.whenDone(next.opened().ended(), (nothing, failure) -> {
             if (failure != null) {

@@ -79,8 +79,14 @@ record Client(Link link, Loop loop, Callbacks callbacks, Time time, String names
      */
     static <T> T awaitBriefly(CompletableFuture<T> future, boolean changes) {
         try {
-            return await(changes ? TaskWrites.counted(future) : future);
+            T answer = await(future);
+            TaskWrites.note(changes);
+            return answer;
+        } catch (CoordinationException failure) {
+            TaskWrites.note(changes && failure.maybeApplied());
+            throw failure;
         } catch (InterruptedException interrupted) {
+            TaskWrites.note(changes);
             Thread.currentThread().interrupt();
             throw new CoordinationException(io.grpc.Status.Code.CANCELLED,
                     dev.synod.coordination.v1.ErrorReason.ERROR_REASON_UNSPECIFIED,

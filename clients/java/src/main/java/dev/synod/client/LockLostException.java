@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The lock or the leadership is no longer guaranteed, so all side effects must stop. If it ends a task,
- * {@link #maybeApplied} says whether a write of the task was under way or unanswered.
+ * {@link #maybeApplied} says whether a write of the task has taken effect, or may have.
  */
 @SuppressWarnings("serial") // exceptions here are thrown and caught in one process
 public final class LockLostException extends CoordinationException {

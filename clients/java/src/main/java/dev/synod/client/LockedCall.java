@@ -14,7 +14,7 @@ final class LockedCall {
             throw new InterruptedException();
         }
         CompletableFuture<Outcome<R>> ended = new CompletableFuture<>();
-        var writes = new TaskWrites(handle::isHeld);
+        var writes = new TaskWrites();
         VirtualThreads.start(() -> ended.complete(outcome(handle, task, writes)), "synod-locked");
         Outcome<R> outcome;
         try {
@@ -24,7 +24,8 @@ final class LockedCall {
             handle.signal("its task was cancelled");
             Outcome<R> cancelled = ended.join();
             handle.revoke("its task was cancelled");
-            throw TaskWrites.explained(interrupted, cancelled.lost == null ? cancelled.failure : cancelled.lost);
+            throw TaskWrites.explained(interrupted,
+                    cancelled.lost == null ? cancelled.failure : cancelled.lost);
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
         }

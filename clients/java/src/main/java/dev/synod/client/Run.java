@@ -143,7 +143,7 @@ public final class Run {
     /** Runs the task on a separate thread, so that no interrupt of the client reaches the caller. */
     <X extends Exception> void perform(JobTask<X> task) throws X, InterruptedException {
         CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
-        var writes = new TaskWrites(this::isHeld);
+        var writes = new TaskWrites();
         try {
             VirtualThreads.start(() -> ended.complete(failureOf(task, writes)), "synod-run");
         } catch (RuntimeException | Error noThread) {

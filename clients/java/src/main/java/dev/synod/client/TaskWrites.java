@@ -3,36 +3,36 @@ package dev.synod.client;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the writes that the thread of a task starts. The client replaces the outcome of a task that has lost
- * its lock, and the new error must still say whether a write may have taken effect.
+ * Follows the writes that the thread of a task starts. The client replaces the result of a task that has lost
+ * its lock with an error, which must not deny them. So a write that has succeeded counts too.
  */
 final class TaskWrites {
     /** The causes of an exception can form a cycle. */
     private static final int CAUSES_MAX = 16;
     private static final ThreadLocal<@Nullable TaskWrites> CURRENT = new ThreadLocal<>();
 
-    /** Belongs to the task that waits for this one, if there is one. */
+    /** Belongs to the task that has created this one, and waits for it. */
     private final @Nullable TaskWrites outer = CURRENT.get();
-    private final BooleanSupplier isHeld;
     private final AtomicInteger open = new AtomicInteger();
-    private volatile boolean isUncertain;
-
-    /** Call on the thread that waits for the task. */
-    TaskWrites(BooleanSupplier isHeld) {
-        this.isHeld = isHeld;
-    }
+    private volatile boolean mayHaveWritten;
 
     /** Call on the thread of the task, which must end with it. */
     void enter() {
         CURRENT.set(this);
     }
 
-    /** Counts a write for the task of the current thread. The application must wait for this very future. */
+    /** Notes the outcome of a call for which the current thread has waited. */
+    static void note(boolean maybeApplied) {
+        for (TaskWrites task = CURRENT.get(); maybeApplied && task != null; task = task.outer) {
+            task.mayHaveWritten = true;
+        }
+    }
+
+    /** Counts an asynchronous write of the current thread. */
     static <T> CompletableFuture<T> counted(CompletableFuture<T> write) {
         for (TaskWrites task = CURRENT.get(); task != null; task = task.outer) {
             task.follow(write);
@@ -40,9 +40,9 @@ final class TaskWrites {
         return write;
     }
 
-    /** Returns whether a write may have taken effect unnoticed, for a task that threw {@code thrown}. */
+    /** Returns whether a write may have taken effect, for a task that threw {@code thrown}. */
     boolean maybeApplied(@Nullable Throwable thrown) {
-        return open.get() > 0 || isUncertain || reportsWrite(thrown);
+        return open.get() > 0 || mayHaveWritten || reportsWrite(thrown);
     }
 
     /** Adds the error of a cancelled task to the interrupt of its caller, if a write may have taken effect. */
@@ -60,9 +60,8 @@ final class TaskWrites {
     private void follow(CompletableFuture<?> write) {
         open.incrementAndGet();
         Futures.whenDone(write, (answer, failure) -> {
-            // After the loss, an interrupt may keep the task from seeing a success.
-            if (failure == null ? !isHeld.getAsBoolean() : !isRefusal(Client.bare(failure))) {
-                isUncertain = true;
+            if (failure == null || !isRefusal(Client.bare(failure))) {
+                mayHaveWritten = true;
             }
             open.decrementAndGet();
         });

@@ -63,12 +63,14 @@ final class Update {
     }
 
     private <R extends @Nullable Object> R attempts(Function<Update, R> attempt) {
-        for (long pauseNanos = PAUSE_NANOS_MIN;;) {
+        long pauseNanos = PAUSE_NANOS_MIN;
+        for (boolean isFirst = true;; isFirst = false) {
             readBeforeTurn = false;
             try {
                 return attempt.apply(this);
             } catch (Conflict conflict) {
-                if (leftNanos() <= 0) {
+                // In a crowd, the first reads can take long. One attempt must still have its turn.
+                if (leftNanos() <= 0 && !(isFirst && readBeforeTurn)) {
                     throw conflict.failure;
                 }
             }
@@ -115,9 +117,10 @@ final class Update {
         for (boolean hasBegun = false; !hasBegun;) {
             long waitNanos = client.callNanos() - (client.time().nanos() - countedFromNanos);
             if (waitNanos <= 0) {
-                throw new CoordinationException(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, """
-                        the update has waited for its turn, and no earlier update of its keys has succeeded in \
-                        time; nothing was stored. Check the cluster with synodctl status, and try again""");
+                throw new CoordinationException(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER,
+                        """
+                                the update has waited for its turn, and no earlier update of its keys has succeeded in \
+                                time; nothing was stored. Check the cluster with synodctl status, and try again""");
             }
             hasBegun = await(next, waitNanos);
             long excusedNanos = Math.max(0, next.progressNanos() - countedFromNanos);

@@ -226,9 +226,10 @@ public final class Values {
                 Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true);
                 return next;
             } catch (CoordinationException refused) {
-                throw refused.reason() == ErrorReason.ERROR_REASON_REVISION_MISMATCH && !refused.maybeApplied()
-                        ? new Update.Conflict(refused)
-                        : refused;
+                throw refused.reason() == ErrorReason.ERROR_REASON_REVISION_MISMATCH
+                        && !refused.maybeApplied()
+                                ? new Update.Conflict(refused)
+                                : refused;
             }
         });
     }
@@ -357,7 +358,8 @@ public final class Values {
     }
 
     private GetValueResponse readAt(String key, long revision) {
-        return Client.awaitBriefly(read(key, ReadLevel.linearizable(), revision, client().callNanos()), false);
+        return Client.awaitBriefly(read(key, ReadLevel.linearizable(), revision, client().callNanos()),
+                false);
     }
 
     private CompletableFuture<GetValueResponse> read(

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.ElectionEvent;
 import dev.synod.coordination.v1.Leader;
+import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.ObserveElectionResponse;
 import dev.synod.coordination.v1.ValueEvent;
 import dev.synod.coordination.v1.WatchValuesRequest;
@@ -14,6 +15,7 @@ import dev.synod.coordination.v1.WatchValuesResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -216,6 +218,61 @@ class WatchTest {
 
         assertThatThrownBy(() -> watch.ended().get(30, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(CoordinationException.class);
+    }
+
+    @Test
+    void endsWhenTheClusterWasCreatedAgain() throws Exception {
+        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), 11, recorder);
+        int revision = 10;
+        for (String cluster : List.of("first", "", "first", "second")) { // an older sidecar names none
+            StreamObserver<WatchValuesResponse> stream = stream();
+            WatchValuesResponse.Builder created = begun(revision++).toBuilder();
+            created.getCreatedBuilder().setClusterId(cluster);
+            stream.onNext(created.build());
+            stream.onNext(changes(revision, put("a/1", revision)));
+            stream.onError(Status.UNAVAILABLE.asRuntimeException());
+        }
+
+        assertThatThrownBy(() -> watch.ended().get(30, TimeUnit.SECONDS))
+                .hasMessageContaining("created again");
+        assertThat(seen).containsExactly("a/1@11", "a/1@12", "a/1@13", "compacted 0");
+    }
+
+    @Test
+    void aCacheOutlastsItsListenerACompactionAndARefusal() throws Exception {
+        Cache cache = coordination.values().cache("a/", view -> {
+            seen.add(view.keySet().toString());
+            throw ListenerFailure.expected();
+        });
+        StreamObserver<WatchValuesResponse> first = stream();
+        first.onNext(changes(1, put("a/1", 1), put("a/2", 1)));
+        await().until(() -> seen.size() == 2);
+        Map<String, Value> before = cache.values();
+        sidecar.list.nextFailure(Status.PERMISSION_DENIED.asRuntimeException())
+                .nextAnswer(ListValuesResponse.newBuilder().setRevision(40)
+                        .addValues(put("a/3", 30).getPut()).build());
+
+        first.onError(ScriptedSidecar.error(Status.Code.OUT_OF_RANGE, "REVISION_COMPACTED", false, 40));
+        StreamObserver<WatchValuesResponse> second = stream();
+
+        assertThat(cache.isCurrent()).isFalse();
+        second.onNext(WatchValuesResponse.newBuilder().setRevision(40)
+                .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
+        await().until(cache::isCurrent);
+        assertThat(seen).containsExactly("[]", "[a/1, a/2]", "[a/3]");
+        assertThat(sidecar.watch.requests().get(1).getStartRevision()).isEqualTo(41);
+        assertThat(before).containsOnlyKeys("a/1", "a/2");
+    }
+
+    @Test
+    void aCacheRefusesOtherKeysAndReadsAfterAClose() {
+        Cache cache = coordination.values().cache("a/");
+        assertThatThrownBy(() -> cache.get("b/1")).isInstanceOf(IllegalArgumentException.class);
+
+        coordination.close();
+
+        assertThatThrownBy(() -> cache.get("a/1")).hasMessageContaining("closed");
+        assertThat(cache.isCurrent()).isFalse();
     }
 
     @Test

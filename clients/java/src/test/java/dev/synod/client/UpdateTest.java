@@ -1,0 +1,157 @@
+package dev.synod.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.synod.coordination.v1.CommitResponse;
+import dev.synod.coordination.v1.Compare;
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Transactions by a function, and the turns of updates. */
+class UpdateTest {
+    private final ScriptedSidecar sidecar = new ScriptedSidecar();
+    private final SkippingTime time = new SkippingTime();
+    private final Coordination coordination = sidecar.client().withoutSession().time(time).connect();
+    private final Values values = coordination.values();
+
+    @AfterEach
+    void stop() {
+        coordination.close();
+        sidecar.close();
+    }
+
+    @Test
+    void aTransactionReadsOneRevisionAndComparesAllThatItHasRead() {
+        sidecar.get.nextAnswer(found(9, 20));
+
+        Optional<Value> own = values.transact(tx -> {
+            tx.put("c", tx.get("a").orElseThrow());
+            tx.put("b", tx.get("b").orElse(Value.EMPTY));
+            tx.delete("b");
+            return tx.get("b").or(() -> tx.get("c"));
+        });
+
+        assertThat(own).hasValue(Value.of("v"));
+        assertThat(sidecar.get.requests()).map(GetValueRequest::getAtRevision).containsExactly(0L, 20L);
+        assertThat(sidecar.commit.requests()).singleElement().satisfies(sent -> {
+            assertThat(sent.getComparesList()).map(Compare::getModRevision).containsExactlyInAnyOrder(9L, 0L);
+            assertThat(sent.getSuccessList()).containsExactly(Operation.put("c", Value.of("v")).proto(),
+                    Operation.delete(KeyRange.key("b")).proto());
+        });
+    }
+
+    @Test
+    void aTransactionStartsAgainAfterACompactionOrAMismatch() {
+        sidecar.get.nextAnswer(found(9, 20))
+                .nextFailure(
+                        ScriptedSidecar.error(Status.Code.OUT_OF_RANGE, "REVISION_COMPACTED", false, 30));
+        sidecar.commit.nextAnswer(CommitResponse.getDefaultInstance());
+
+        values.transact(tx -> {
+            tx.put("c", tx.get("a").orElse(Value.EMPTY));
+            return tx.get("b");
+        });
+
+        assertThat(sidecar.commit.requests()).hasSize(2);
+    }
+
+    @Test
+    void aTransactionWithAnUnknownOutcomeDoesNotStartAgain() {
+        sidecar.commit.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));
+
+        assertThatThrownBy(() -> values.transact(tx -> {
+            tx.delete("a");
+            return 1;
+        })).isInstanceOfSatisfying(CoordinationException.class,
+                failure -> assertThat(failure.maybeApplied()).isTrue());
+        assertThat(sidecar.commit.requests()).hasSize(1);
+    }
+
+    @Test
+    void aTransactionStoresNothingAfterAnErrorThatItsFunctionIgnores() {
+        assertThatThrownBy(() -> values.transact(tx -> {
+            tx.delete("a");
+            return assertThatThrownBy(() -> tx.put("not valid", Value.EMPTY));
+        })).isInstanceOf(IllegalArgumentException.class);
+
+        assertThat(sidecar.commit.requests()).isEmpty();
+    }
+
+    @Test
+    void aTransactionStoresNothingWhileAnotherThreadStillReads() {
+        sidecar.get.nextSilence();
+
+        assertThatThrownBy(() -> values.transact(tx -> {
+            tx.delete("a");
+            var read = CompletableFuture.supplyAsync(() -> tx.get("b"));
+            await().until(() -> !sidecar.get.requests().isEmpty());
+            return read;
+        })).isInstanceOf(IllegalStateException.class);
+
+        assertThat(sidecar.commit.requests()).isEmpty();
+    }
+
+    @Test
+    void aTransactionCannotBeUsedAfterItsFunction() {
+        Transaction kept = values.transact(tx -> tx);
+
+        assertThatThrownBy(() -> kept.delete("a")).isInstanceOf(IllegalStateException.class);
+        assertThat(sidecar.commit.requests()).isEmpty();
+    }
+
+    @Test
+    void anUpdateOfTheSameKeyInsideAFunctionGetsItsTurn() {
+        assertThat(values.update("k", outer -> values.update("k", inner -> Value.of("v"))))
+                .isEqualTo(Value.of("v"));
+    }
+
+    @Test
+    void aWaitingUpdateFailsWithoutAnyCallIfNoUpdateAheadSucceeds() {
+        try (Coordination hurried =
+                sidecar.client().withoutSession().callTimeout(Duration.ofMillis(200)).connect()) {
+            for (int i = 0; i < 600; i++) { // turns that nobody ends
+                hurried.turns().join(Set.of("k"));
+            }
+
+            assertThatThrownBy(() -> hurried.values().update("k", old -> Value.EMPTY))
+                    .isInstanceOfSatisfying(CoordinationException.class, failure -> {
+                        assertThat(failure.status()).isEqualTo(Status.Code.UNAVAILABLE);
+                        assertThat(failure.maybeApplied()).isFalse();
+                    });
+            assertThat(sidecar.get.requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void aSuccessAlsoCountsForThoseThatWaitForItThroughAnotherKey() {
+        Turns turns = coordination.turns();
+        Turns.Turn first = turns.join(Set.of("a"));
+        turns.join(Set.of("a"));
+        turns.join(Set.of("a", "b"));
+        Turns.Turn last = turns.join(Set.of("b"));
+        Turns.Turn unrelated = turns.join(Set.of("c"));
+        long joinedNanos = time.nanos();
+        time.pauseProcess(1);
+
+        first.end(true);
+
+        assertThat(last.progressNanos() - joinedNanos).isPositive();
+        assertThat(unrelated.progressNanos() - joinedNanos).isNotPositive();
+    }
+
+    private static GetValueResponse found(long modRevision, long revision) {
+        return GetValueResponse.newBuilder().setFound(true).setRevision(revision)
+                .setValue(dev.synod.coordination.v1.KeyValue.newBuilder().setModRevision(modRevision)
+                        .setValue(Value.of("v").proto()))
+                .build();
+    }
+}
