@@ -26,19 +26,19 @@ public final class Cache implements AutoCloseable {
     private final Client client;
     private final Values source;
     private final String prefix;
-    private final Consumer<Map<String, Value>> listener;
+    private final Consumer<Map<String, KeyValue>> listener;
     /** Calls the listener, for one watch after the other. */
     private final Callbacks.Queue queue;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Is replaced, and never changed. */
-    private volatile SortedMap<String, Value> view = Collections.emptySortedMap();
+    private volatile SortedMap<String, KeyValue> view = Collections.emptySortedMap();
     private volatile @Nullable ValueWatch watch;
     private volatile long listedNanos;
     /** Whether a watch or a list has failed since a watch last worked. */
     private volatile boolean hasFailed;
     private volatile boolean hasWarned;
 
-    Cache(Client client, Values source, String prefix, Consumer<Map<String, Value>> listener) {
+    Cache(Client client, Values source, String prefix, Consumer<Map<String, KeyValue>> listener) {
         this.client = client;
         this.source = source;
         this.prefix = prefix;
@@ -58,7 +58,7 @@ public final class Cache implements AutoCloseable {
      *
      * @throws CoordinationException with the status CANCELLED if the cache or its client is closed
      */
-    public Map<String, Value> values() {
+    public Map<String, KeyValue> values() {
         if (closed.isDone()) {
             throw new CoordinationException(Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED,
                     "the cache of \"%s\" or its client is closed; create another one".formatted(prefix));
@@ -72,7 +72,7 @@ public final class Cache implements AutoCloseable {
      * @param key the whole key
      * @throws IllegalArgumentException if the key does not begin with the prefix
      */
-    public Optional<Value> get(String key) {
+    public Optional<KeyValue> get(String key) {
         if (!key.startsWith(prefix)) {
             throw new IllegalArgumentException(
                     "the key \"%s\" is not in the cache of \"%s\"; pass the whole key".formatted(key,
@@ -100,10 +100,10 @@ public final class Cache implements AutoCloseable {
 
     /** Call while no watch runs. */
     private void follow(Listing listing) {
-        SortedMap<String, Value> listed = new TreeMap<>();
-        listing.values().forEach(each -> listed.put(each.key(), each.value()));
+        SortedMap<String, KeyValue> listed = new TreeMap<>();
+        listing.values().forEach(each -> listed.put(each.key(), each));
         if (watch == null || !listed.equals(view)) {
-            SortedMap<String, Value> fixed = Collections.unmodifiableSortedMap(listed);
+            SortedMap<String, KeyValue> fixed = Collections.unmodifiableSortedMap(listed);
             view = fixed;
             queue.add(() -> report(fixed));
         }
@@ -146,7 +146,7 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    private void report(Map<String, Value> values) {
+    private void report(Map<String, KeyValue> values) {
         try {
             if (!closed.isDone()) {
                 listener.accept(values);
@@ -160,9 +160,9 @@ public final class Cache implements AutoCloseable {
     private final class Changes implements ValueListener {
         @Override
         public void onChanges(List<ValueChange> changes, long revision) {
-            SortedMap<String, Value> changed = new TreeMap<>(view);
+            SortedMap<String, KeyValue> changed = new TreeMap<>(view);
             changes.forEach(change -> changed.compute(change.key(),
-                    (key, old) -> change.now().map(KeyValue::value).orElse(null)));
+                    (key, old) -> change.now().orElse(null)));
             view = Collections.unmodifiableSortedMap(changed);
             onProgress(revision);
             report(view);

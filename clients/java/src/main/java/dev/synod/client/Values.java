@@ -330,7 +330,7 @@ public final class Values {
      * As {@link #cache(String)}, and calls {@code listener} with each view, including the first, one call at a
      * time and on a separate thread. The next view waits for the listener. Its exceptions are logged.
      */
-    public Cache cache(String prefix, Consumer<Map<String, Value>> listener) {
+    public Cache cache(String prefix, Consumer<Map<String, KeyValue>> listener) {
         Objects.requireNonNull(listener, "the listener is null");
         return new Cache(client(), this, prefix, listener).opened();
     }

@@ -247,7 +247,7 @@ class WatchTest {
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(changes(1, put("a/1", 1), put("a/2", 1)));
         await().until(() -> seen.size() == 2);
-        Map<String, Value> before = cache.values();
+        Map<String, KeyValue> before = cache.values();
         sidecar.list.nextFailure(Status.PERMISSION_DENIED.asRuntimeException())
                 .nextAnswer(ListValuesResponse.newBuilder().setRevision(40)
                         .addValues(put("a/3", 30).getPut()).build());
