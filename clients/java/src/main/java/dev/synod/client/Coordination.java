@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class Coordination implements AutoCloseable {
     private final Client client;
     private final HoldStreams streams;
+    /** Registrations keep a session that was given up, which must not delay the jobs and shards of others. */
+    private final HoldStreams keyStreams;
     private final Replicas replicas;
     private final Turns turns;
     private final Session.@Nullable Settings settings;
@@ -49,6 +51,7 @@ public final class Coordination implements AutoCloseable {
             Duration connectTimeout) {
         this.client = client;
         this.streams = streams;
+        keyStreams = new HoldStreams(client, streams.settings);
         replicas = new Replicas(streams);
         turns = new Turns(client);
         this.settings = settings;
@@ -221,7 +224,7 @@ public final class Coordination implements AutoCloseable {
         }
         Session now = session;
         boolean isInside = streams.isInsideWork() || now != null && now.isInsideBlock();
-        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, streams.close());
+        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, streams.close(), keyStreams.close());
         CompletableFuture<Void> ended = now == null
                 ? others
                 : CompletableFuture.allOf(others, now.close(!client.callbacks().isInside()));
@@ -235,6 +238,10 @@ public final class Coordination implements AutoCloseable {
 
     Client client() {
         return client;
+    }
+
+    HoldStreams keyStreams() {
+        return keyStreams;
     }
 
     Turns turns() {

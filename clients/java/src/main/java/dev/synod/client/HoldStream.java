@@ -127,6 +127,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
 
     /** Returns what the sidecar lacks for a hold, with the release that has it. */
     private static Optional<String> lackingFeature(HoldResponse.Opened sidecar, HoldRequest.Hold request) {
+        if (request.hasKey()) {
+            return sidecar.getBoundKeys() ? Optional.empty() : Optional.of("registrations; upgrade it to 0.9.0");
+        }
         if (!request.hasJob()) {
             return sidecar.getGroups() ? Optional.empty() : Optional.of(GROUPS);
         }
@@ -180,7 +183,10 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         for (StreamHold hold : List.copyOf(holds.values())) {
             hold.granted.completeExceptionally(HoldStreams.clientClosed());
             hold.interrupt(CLOSED);
-            if (hold.dropped) {
+            if (hold.isKey()) { // the end of the session deletes all keys in one step
+                hold.dropped = true;
+                fail(hold, HoldStreams.clientClosed(), CLOSED);
+            } else if (hold.dropped) {
                 client.loop().later(() -> remove(hold), client.callNanos());
             } else if (!hold.isGranted()) {
                 drop(hold);
@@ -270,6 +276,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         if (hold == null) {
             return;
         }
+        hold.endReason = last.getReason();
         if (last.getReason().equals("DROPPED")) {
             hold.ended.complete(Optional.empty());
             remove(hold);
@@ -338,10 +345,14 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
-    /** A granted hold stays until it is dropped, so that the session is not closed under its work. */
+    /**
+     * A granted hold stays until it is dropped, so that the session is not closed under its work. So does a key
+     * without an answer, which the session may have.
+     */
     private void fail(StreamHold hold, CoordinationException why, Loss loss) {
+        boolean mayHaveKey = hold.isKey() && over && hold.asked.isDone();
         hold.fail(why, loss);
-        if (hold.dropped || !hold.isGranted()) {
+        if (hold.dropped || !hold.isGranted() && !mayHaveKey) {
             remove(hold);
         }
     }

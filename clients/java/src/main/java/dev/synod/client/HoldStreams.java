@@ -13,7 +13,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link HoldStream} that the jobs and groups of one client share. It is replaced when it ends. */
+/**
+ * The {@link HoldStream} that the jobs and groups of one client share, or that of its registrations. It is
+ * replaced when it ends.
+ */
 final class HoldStreams {
     final Client client;
     final Settings settings;

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One hold of a {@link HoldStream}: a run, a place in a group, or a shard. It is asked for, granted, dropped
- * and ended, in this order.
+ * One hold of a {@link HoldStream}: a run, a place in a group, a shard, or a key. It is asked for, granted,
+ * dropped and ended, in this order.
  */
 final class StreamHold {
     private static final int ERROR_LENGTH_MAX = 200;
@@ -40,6 +40,8 @@ final class StreamHold {
     long id;
     HoldResponse.@Nullable Granted grant;
     boolean dropped;
+    /** The reason in the last message of the sidecar; empty if there was none. */
+    String endReason = "";
 
     private final Client client;
     private final Callbacks.Queue listeners;
@@ -70,6 +72,10 @@ final class StreamHold {
 
     boolean isRun() {
         return request.hasJob();
+    }
+
+    boolean isKey() {
+        return request.hasKey();
     }
 
     /** Call on the loop. */
@@ -106,6 +112,9 @@ final class StreamHold {
 
     /** Returns what a drop reports. Work that has outlasted its signal by one TTL is lost. */
     HoldRequest.Drop report() {
+        if (isKey()) {
+            return HoldRequest.Drop.newBuilder().setId(id).build();
+        }
         JobOutcome how = !isGranted()
                 ? JobOutcome.JOB_OUTCOME_NOT_STARTED
                 : isRunning() ? JobOutcome.JOB_OUTCOME_LOST : outcome.get();
@@ -197,7 +206,7 @@ final class StreamHold {
         if (leftNanos <= 0) {
             signal(Loss.GUARANTEE_ENDED);
         }
-        return lost.isDone() ? 0 : leftNanos;
+        return lost.isDone() ? 0 : Math.max(0, leftNanos);
     }
 
     /** Adds a listener for the first loss or move. Listeners are called in the order of these calls. */
@@ -218,9 +227,12 @@ final class StreamHold {
         }
     }
 
-    /** Notifies the work, which then keeps the lock for at most one TTL. */
+    /**
+     * Notifies the work, which then keeps the lock for at most one TTL. A key has no work: it is valid again if
+     * the guarantee returns, and only its registration drops it.
+     */
     synchronized void signal(Loss loss) {
-        if (isRunning() && lost.complete(loss)) {
+        if (!isKey() && isRunning() && lost.complete(loss)) {
             notifyListeners(loss);
             dropWithinTtl();
         }

@@ -182,6 +182,18 @@ public final class Values {
     }
 
     /**
+     * Binds a key, and keeps it bound until the registration or the client is closed. Unlike with
+     * {@link #putBound}, the key outlasts the session of this client. After an error, no key remains.
+     *
+     * @param value at most 4,096 bytes
+     * @throws IllegalStateException if these values have a fence, which this call cannot check
+     */
+    public Registration register(String key, Value value) {
+        refuseFences("register");
+        return new Registration(coordination.keyStreams(), checked(key)).opened(value);
+    }
+
+    /**
      * Sets the value of a key if nobody has changed it since it was read.
      *
      * @param modRevision the revision that the key must still have; 0 if the key must not exist

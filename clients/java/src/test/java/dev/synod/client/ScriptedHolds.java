@@ -40,6 +40,7 @@ final class ScriptedHolds implements AutoCloseable {
     HoldRequest.Drop lastDrop = HoldRequest.Drop.getDefaultInstance();
     volatile boolean hasJobs = true;
     volatile boolean hasGroups = true;
+    volatile boolean hasKeys = true;
     volatile boolean socketDiffers;
     /** With 0, the client does not try to close its session. */
     volatile long sessionKey = 1;
@@ -134,7 +135,7 @@ final class ScriptedHolds implements AutoCloseable {
                     HoldResponse.Builder response = HoldResponse.newBuilder();
                     if (request.hasOpen()) {
                         response.getOpenedBuilder().setSessionId(sessionKey).setJobs(hasJobs)
-                                .setGroups(hasGroups);
+                                .setGroups(hasGroups).setBoundKeys(hasKeys);
                         send(response);
                     } else if (request.hasPing()) {
                         response.getPongBuilder().setSequence(request.getPing().getSequence())

@@ -1,0 +1,320 @@
+package dev.synod.client;
+
+import dev.synod.claim.Backoff;
+import dev.synod.coordination.v1.ErrorReason;
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import io.grpc.Status;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key that exists for as long as this process runs, until the registration or its client is closed. The
+ * client binds the key again after a deletion or an outage. If another process binds the key, this one stands
+ * by until the key is free.
+ *
+ * <p>All methods may be called on any thread.
+ */
+public final class Registration implements AutoCloseable {
+    private static final int VALUE_BYTES_MAX = 4096;
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Each may keep a connection open. The sessions of even earlier holds have probably expired. */
+    private static final int PREVIOUS_MAX = 8;
+
+    private final Client client;
+    private final HoldStreams streams;
+    private final String key;
+    private volatile @Nullable StreamHold bound;
+    private volatile boolean isClosed;
+
+    // On the loop:
+    private final Backoff backoff = new Backoff();
+    /** The calls that wait for their value, or a later one, to be stored. */
+    private final Set<CompletableFuture<Void>> waiting = new HashSet<>();
+    /** Holds that may still have the key. Their release would delete it, so the next hold must come first. */
+    private final ArrayDeque<StreamHold> previous = new ArrayDeque<>();
+    /** Only one hold is asked for at a time, so that the puts keep their order. */
+    private @Nullable StreamHold pending;
+    private Value wanted = Value.EMPTY;
+    private long wantedVersion;
+    private long storedVersion;
+    private long boundAtNanos;
+    /** Cancels the pause or the read before the next attempt. */
+    private Runnable cancel = () -> {};
+    /** The last failure since the key was bound. */
+    private @Nullable CoordinationException failure;
+
+    Registration(HoldStreams streams, String key) {
+        this.streams = streams;
+        this.key = key;
+        client = streams.client;
+    }
+
+    Registration opened(Value value) {
+        Client.awaitBriefly(client.link().startup().over(), false);
+        try {
+            store(value, client.link().isConnected() ? client.callNanos() : streams.settings.connectNanos());
+            return this;
+        } catch (RuntimeException failed) {
+            CompletableFuture<Void> unused = release();
+            throw failed;
+        }
+    }
+
+    /**
+     * Changes the value with one put, and returns when it is stored. This also takes the key back from another
+     * process. After a timeout or a refusal, the client keeps trying to store the new value.
+     *
+     * @param value at most 4,096 bytes
+     */
+    public void set(Value value) {
+        store(value, client.callNanos());
+    }
+
+    /** Returns whether the key is bound for this process, and guaranteed by its clock. */
+    public boolean isRegistered() {
+        StreamHold now = bound;
+        return !isClosed() && now != null && now.leftNanos() > 0;
+    }
+
+    /**
+     * Deletes the key, unless another write has replaced it, and waits for that, at most as long as a call may
+     * take. The deletion then continues in the background. Never throws.
+     */
+    @Override
+    public void close() {
+        try {
+            Client.await(release().completeOnTimeout(null, client.callNanos(), TimeUnit.NANOSECONDS)
+                    .exceptionally(clientClosed -> null));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the registration of " + key;
+    }
+
+    private boolean isClosed() {
+        return isClosed || streams.isClosed();
+    }
+
+    private void store(Value value, long timeoutNanos) {
+        if (value.length() > VALUE_BYTES_MAX) {
+            throw new CoordinationException(Status.Code.INVALID_ARGUMENT,
+                    ErrorReason.ERROR_REASON_VALUE_TOO_LARGE,
+                    "the value has %s bytes; allowed for a registration: at most %s".formatted(value.length(),
+                            VALUE_BYTES_MAX));
+        }
+        if (isClosed()) {
+            throw closed(false);
+        }
+        var stored = new CompletableFuture<Void>();
+        client.link().track(stored); // a closed loop drops the task
+        client.loop().execute(() -> want(value, stored, timeoutNanos));
+        Client.awaitBriefly(stored, true);
+    }
+
+    private CompletableFuture<Void> release() {
+        isClosed = true;
+        var released = new CompletableFuture<Void>();
+        client.link().track(released);
+        client.loop().execute(() -> {
+            cancel.run();
+            List.copyOf(waiting).forEach(call -> call.completeExceptionally(closed(true)));
+            unbind();
+            if (pending != null) {
+                previous.add(pending);
+                pending = null;
+            }
+            Futures.whenDone(
+                    CompletableFuture.allOf(
+                            previous.stream().map(hold -> hold.removed).toArray(CompletableFuture<?>[]::new)),
+                    (nothing, never) -> released.complete(null));
+            releasePrevious(0);
+        });
+        return released;
+    }
+
+    private CoordinationException closed(boolean maybeApplied) {
+        return new CoordinationException(Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED,
+                "%s or its client is closed; create another one".formatted(this), maybeApplied, 0, 0, null);
+    }
+
+    // On the loop.
+
+    private void want(Value value, CompletableFuture<Void> stored, long timeoutNanos) {
+        if (isClosed()) {
+            stored.completeExceptionally(closed(false));
+            return;
+        }
+        wanted = value;
+        wantedVersion++;
+        waiting.add(stored);
+        Runnable cancelTimeout = client.loop().cancellable(() -> stored.completeExceptionally(late()), timeoutNanos);
+        Futures.whenDone(stored, (nothing, failed) -> client.loop().executeWithin(() -> {
+            cancelTimeout.run();
+            waiting.remove(stored);
+        }));
+        bind();
+    }
+
+    private CoordinationException late() {
+        CoordinationException why = failure != null
+                ? failure
+                : Failures.of(Status.DEADLINE_EXCEEDED.asRuntimeException(), "Hold", false);
+        return new CoordinationException(why,
+                storedVersion > 0 || !previous.isEmpty() || pending != null && pending.asked.isDone());
+    }
+
+    private void bind() {
+        cancel.run();
+        if (pending != null || isClosed()) {
+            return;
+        }
+        long version = wantedVersion;
+        List<CompletableFuture<Void>> calls = List.copyOf(waiting);
+        StreamHold hold;
+        try {
+            hold = streams.newHold(HoldRequest.Hold.newBuilder().setKey(key).setValue(wanted.proto()));
+        } catch (CoordinationException why) {
+            failed(why, calls);
+            return;
+        }
+        pending = hold;
+        // Later, when the stream has finished with the message, or with its own end.
+        Futures.whenDone(hold.granted,
+                (grant, why) -> client.loop().execute(() -> answered(hold, why, version, calls)));
+        hold.enter(streams.stream());
+    }
+
+    private void answered(
+            StreamHold hold, @Nullable Throwable thrown, long version, List<CompletableFuture<Void>> calls) {
+        if (isClosed()) {
+            return;
+        }
+        pending = null;
+        // A sidecar of 0.9.0 can report the change of a key without its grant.
+        if (thrown instanceof CoordinationException why && !isReplaced(hold) && !hold.endReason.equals("DELETED")) {
+            StreamHold old = bound;
+            if (old != null && old.ended.isDone()) {
+                unbind();
+            }
+            if (!hold.removed.isDone()) {
+                previous.add(hold); // its stream has ended, and its put may have taken effect
+            }
+            releasePrevious(hold.endReason.isEmpty() || HoldStreams.isTemporary(why) ? PREVIOUS_MAX : 0);
+            failed(why, calls);
+            return;
+        }
+        StreamHold old = bound;
+        bound = hold;
+        if (old != null) {
+            previous.add(old);
+        }
+        releasePrevious(0);
+        storedVersion = version;
+        boundAtNanos = client.time().nanos();
+        failure = null;
+        calls.forEach(call -> call.complete(null));
+        Futures.whenDone(hold.ended, (why, never) -> client.loop().execute(() -> ended(hold)));
+        if (storedVersion != wantedVersion) {
+            bind();
+        }
+    }
+
+    private void ended(StreamHold hold) {
+        if (hold != bound || isClosed() || pending != null && isReplaced(hold)) {
+            return; // the last case is the put of a new value
+        }
+        unbind();
+        if (isReplaced(hold) && storedVersion == wantedVersion) {
+            client.warn("another write has replaced the key %s; this client binds it again when it is free"
+                    .formatted(key));
+            releasePrevious(0);
+            after(PAUSE_NANOS, this::standBy);
+        } else {
+            client.warn("%s is lost, and the client binds the key again: %s".formatted(this,
+                    hold.ended.join().map(Throwable::getMessage).orElse("")));
+            if (client.time().nanos() - boundAtNanos > PAUSE_NANOS) {
+                backoff.reset();
+                bind();
+            } else {
+                after(backoff.nanos(ThreadLocalRandom.current().nextLong()), this::bind);
+            }
+        }
+    }
+
+    private void standBy() {
+        if (isClosed()) {
+            return;
+        }
+        var read = Attempts.read(client, ValueServiceGrpc.getGetValueMethod(),
+                GetValueRequest.newBuilder().setNamespace(client.namespace()).setKey(key).build());
+        long version = wantedVersion;
+        cancel = () -> read.cancel(false);
+        Futures.whenDone(read, (found, thrown) -> client.loop().execute(() -> {
+            if (isClosed() || version != wantedVersion) {
+                return;
+            }
+            if (found != null && found.getValue().getBoundSessionId() == 0) {
+                bind();
+                return;
+            }
+            if (thrown instanceof CoordinationException why) {
+                log(why);
+            }
+            after(PAUSE_NANOS, this::standBy);
+        }));
+    }
+
+    private void failed(CoordinationException why, List<CompletableFuture<Void>> calls) {
+        boolean isTemporary = HoldStreams.isTemporary(why);
+        if (!isTemporary) {
+            var refusal = new CoordinationException(why, storedVersion > 0 || !previous.isEmpty());
+            calls.forEach(call -> call.completeExceptionally(refusal));
+        }
+        log(why);
+        after(isTemporary ? backoff.nanos(ThreadLocalRandom.current().nextLong()) : PAUSE_NANOS, this::bind);
+    }
+
+    /** Logs an outage once, and each kind of refusal once. Before the first grant, the caller gets the error. */
+    private void log(CoordinationException why) {
+        if (storedVersion > 0
+                && (failure == null || !HoldStreams.isTemporary(why) && why.reason() != failure.reason())) {
+            client.warn("%s has failed, and the client keeps trying: %s".formatted(this, why.getMessage()));
+        }
+        failure = why;
+    }
+
+    private void after(long nanos, Runnable next) {
+        cancel.run();
+        cancel = client.loop().cancellable(next, nanos);
+    }
+
+    private void unbind() {
+        StreamHold old = bound;
+        bound = null;
+        if (old != null) {
+            previous.add(old);
+        }
+    }
+
+    private void releasePrevious(int kept) {
+        while (previous.size() > kept) {
+            previous.remove().withdraw();
+        }
+    }
+
+    private static boolean isReplaced(StreamHold hold) {
+        return hold.endReason.equals("REPLACED");
+    }
+}
