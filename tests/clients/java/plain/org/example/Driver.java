@@ -99,7 +99,8 @@ public final class Driver {
                 }
                 case "escape" -> print("done", ",\"name\":" + quoted(Names.escape(text(words[2]))));
                 case "release" -> release();
-                case "value", "locks", "bind", "update" -> new ValueCommands(this, words, client()).run();
+                case "value", "locks", "bind", "update", "register", "cache", "candidate" ->
+                        new ValueCommands(this, words, client()).run();
                 case "end" -> ValueCommands.end(id).complete(null);
                 case "put" -> {
                     client().values().put(words[3], Value.of(words[4]));
@@ -155,7 +156,7 @@ public final class Driver {
             return;
         }
         try (LockHandle handle = granted.get()) {
-            ValueCommands.FENCES.put(id, commit -> commit.whileHeld(handle));
+            ValueCommands.FENCES.put(id, values -> values.whileHeld(handle));
             print("granted", ",\"token\":" + handle.fencingToken());
             handle.onLost(this::lost);
             check(handle::isHeld);
@@ -181,7 +182,7 @@ public final class Driver {
         };
         try (Candidacy candidacy = client().election(words[3]).candidate(id).start(listener)) {
             Leadership leadership = candidacy.await(Duration.ofDays(1)).orElseThrow();
-            ValueCommands.FENCES.put(id, commit -> commit.whileHeld(leadership));
+            ValueCommands.FENCES.put(id, values -> values.whileHeld(leadership));
             print("granted", ",\"token\":" + leadership.fencingToken());
             check(leadership::isHeld);
         }
@@ -219,7 +220,7 @@ public final class Driver {
 
     private void consume(Shard shard) {
         String fields = ",\"shard\":" + shard.number() + ",\"token\":" + shard.fencingToken();
-        ValueCommands.FENCES.put(id, commit -> commit.whileHeld(shard));
+        ValueCommands.FENCES.put(id, values -> values.whileHeld(shard));
         print("granted", fields);
         if (words.length > 8 && blocks.incrementAndGet() == 1 && !words[8].equals("works")) {
             if (words[8].equals("fails")) {
@@ -336,7 +337,7 @@ public final class Driver {
         });
     }
 
-    private void show(Map<String, String> view) {
+    void show(Map<String, String> view) {
         print("view", view.keySet().stream().map(key -> quoted(key) + ":" + quoted(view.get(key)))
                 .collect(Collectors.joining(",", ",\"values\":{", "}")));
     }

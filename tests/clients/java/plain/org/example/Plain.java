@@ -1,12 +1,13 @@
 package org.example;
 
+import dev.synod.client.Cache;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
 import dev.synod.client.Job;
 import dev.synod.client.JobTask;
 import dev.synod.client.KeyRange;
-import dev.synod.client.Operation;
+import dev.synod.client.Registration;
 import dev.synod.client.Value;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.shedlock.SynodLockProvider;
@@ -38,6 +39,7 @@ public final class Plain {
             require(synod.values().list(KeyRange.prefix("runs/")).values().size() == 1, "the job runs once");
 
             runJob(synod);
+            useValues(synod);
 
             try {
                 synod.lock("free").breakLock("test");
@@ -51,8 +53,8 @@ public final class Plain {
 
     private static void runJob(Coordination synod) throws InterruptedException {
         Job yearly = synod.job("invoices", "@every 8760h");
-        JobTask<RuntimeException> write = run -> synod.values().commit().whileHeld(run)
-                .then(Operation.put("invoices", Value.of(run.planned().toString()))).run();
+        JobTask<RuntimeException> write = run -> synod.values().whileHeld(run)
+                .put("invoices", Value.of(run.planned().toString()));
         require(yearly.runDue(write) && !yearly.runDue(write), "a planned time starts once");
         try {
             synod.job("never", "0 3 30 2 *").start(write).close();
@@ -60,6 +62,30 @@ public final class Plain {
         } catch (CoordinationException refused) {
             require(refused.reason() == ErrorReason.ERROR_REASON_ARGUMENT_INVALID, "the right reason");
         }
+    }
+
+    /** The examples of docs/use/values.md. */
+    private static void useValues(Coordination c) {
+        Value visits = c.values().update("visits",
+                old -> Value.of("" + (Long.parseLong(old.map(Value::text).orElse("0")) + 1)));
+        require(visits.text().equals("1"), "the first visit");
+
+        c.values().transact(tx -> {
+            long a = Long.parseLong(tx.get("accounts/a").map(Value::text).orElse("0"));
+            long b = Long.parseLong(tx.get("accounts/b").map(Value::text).orElse("0"));
+            tx.put("accounts/a", Value.of("" + (a - 30)));
+            tx.put("accounts/b", Value.of("" + (b + 30)));
+            return a - 30;
+        });
+        require(c.values().get("accounts/b").orElseThrow().value().text().equals("30"), "the transfer");
+
+        try (Registration registration = c.values().register("services/web/web-0", Value.of("http://web-0:8000"))) {
+            registration.set(Value.of("http://web-0:8000 draining"));
+        }
+        try (Cache servers = c.values().cache("services/web/")) {   // keep it as long as your program runs
+            servers.values().forEach((key, server) -> System.out.println(server.value().text()));
+        }
+        require(c.values().get("services/web/web-0").isEmpty(), "a closed registration has no key");
     }
 
     private static void runHourly(Coordination synod, Runnable report) {

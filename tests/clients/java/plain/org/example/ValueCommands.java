@@ -1,5 +1,7 @@
 package org.example;
 
+import dev.synod.client.Cache;
+import dev.synod.client.Candidacy;
 import dev.synod.client.Commit;
 import dev.synod.client.CommitResult;
 import dev.synod.client.Condition;
@@ -10,6 +12,8 @@ import dev.synod.client.KeyValue;
 import dev.synod.client.Listing;
 import dev.synod.client.NamedLocks;
 import dev.synod.client.Operation;
+import dev.synod.client.Registration;
+import dev.synod.client.Transaction;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
@@ -21,16 +25,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The commands of the driver for values and sets of locks. */
 final class ValueCommands {
     /** Adds the fence of each command that holds something. */
-    static final Map<String, Consumer<Commit>> FENCES = new ConcurrentHashMap<>();
+    static final Map<String, UnaryOperator<Values>> FENCES = new ConcurrentHashMap<>();
+    private static final Map<String, Registration> REGISTRATIONS = new ConcurrentHashMap<>();
+    private static final Map<String, Cache> CACHES = new ConcurrentHashMap<>();
     private static final Map<String, CompletableFuture<Void>> ENDS = new ConcurrentHashMap<>();
     private static final Map<String, Condition.Is> RELATIONS = Map.of("==", Condition.Is.EQUAL,
             "!=", Condition.Is.NOT_EQUAL, "<", Condition.Is.LESS, ">", Condition.Is.GREATER);
@@ -55,13 +65,38 @@ final class ValueCommands {
         switch (words[0]) {
             case "locks" -> locks();
             case "bind" -> bind(words[3]);
+            case "register" -> {
+                try (Registration registration = values.register(words[3], Value.of(text(words[4])))) {
+                    REGISTRATIONS.put(words[1], registration);
+                    awaitEnd();
+                }
+                driver.print("done", "");
+            }
+            case "cache" -> {
+                try (Cache cache = values.cache(text(words[3]), view -> driver.show(texts(view)))) {
+                    CACHES.put(words[1], cache);
+                    awaitEnd();
+                }
+                driver.print("done", "");
+            }
+            case "candidate" -> {
+                try (Candidacy candidacy = client.election(words[3]).candidate(words[1]).start()) {
+                    FENCES.put(words[1], all -> all.whileHeld(candidacy));
+                    awaitEnd();
+                }
+                driver.print("done", "");
+            }
             case "update" -> done(values.update(words[3], old -> {
-                driver.print("granted", ",\"tokens\":{}");
-                end(words[1]).join();
+                awaitEnd();
                 return increment(old);
             }).text());
             default -> call(words[3], text(words[4]));
         }
+    }
+
+    private void awaitEnd() {
+        driver.print("granted", ",\"tokens\":{}");
+        end(words[1]).join();
     }
 
     private void done(Object text) {
@@ -77,9 +112,20 @@ final class ValueCommands {
             case "list" -> done(show(values.listAt(KeyRange.prefix(key), Long.parseLong(words[5]))));
             case "pages" -> done(values.pages(KeyRange.prefix(key), Integer.parseInt(words[5]))
                     .map(ValueCommands::show).collect(Collectors.joining(" ")));
-            case "changes" -> done(changes(KeyRange.prefix(key), Long.parseLong(words[5]),
-                    Integer.parseInt(words[6])).get());
-            case "increment" -> done(values.update(key, ValueCommands::increment).text());
+            case "changes", "batches" -> done(changes(KeyRange.prefix(key), Long.parseLong(words[5]),
+                    Integer.parseInt(words[6]), verb.equals("batches")).get());
+            case "increment" -> done(
+                    fenced(words.length > 5 ? words[5] : "-").update(key, ValueCommands::increment).text());
+            case "increments" -> done(atOnce(words[5], i -> values.update(key, ValueCommands::increment)));
+            case "transfer" -> done(transfer(fenced(words[4]), words[5], words[6], Long.parseLong(words[7])));
+            case "transfers" -> done(
+                    atOnce(words[6], i -> transfer(values, words[4 + i % 2], words[5 - i % 2], 1)));
+            case "set" -> {
+                REGISTRATIONS.get(key).set(Value.of(text(words[5])));
+                done("");
+            }
+            case "registered" -> done(REGISTRATIONS.get(key).isRegistered());
+            case "cached" -> done(show(CACHES.get(key)));
             default -> commit(words[4]);
         }
     }
@@ -91,15 +137,50 @@ final class ValueCommands {
         revision.ifPresentOrElse(this::done, () -> driver.failed("error", "REVISION_MISMATCH", "", false));
     }
 
-    /** Completes with the first changes of a range. */
-    private CompletableFuture<String> changes(KeyRange range, long from, int count) {
+    private static String transfer(Values values, String from, String to, long amount) {
+        return values.transact(tx -> {
+            long left = number(tx.get(from)) - amount;
+            long right = number(tx.get(to)) + amount;
+            setBalance(tx, from, left);
+            setBalance(tx, to, right);
+            return number(tx.get(from)) + "," + number(tx.get(to));
+        });
+    }
+
+    private static void setBalance(Transaction tx, String key, long balance) {
+        if (balance == 0) {
+            tx.delete(key);
+        } else {
+            tx.put(key, Value.of(Long.toString(balance)));
+        }
+    }
+
+    /** Makes simultaneous calls, and returns how many have succeeded. */
+    private static int atOnce(String count, IntConsumer call) throws InterruptedException {
+        AtomicInteger succeeded = new AtomicInteger();
+        List<Thread> threads = IntStream.range(0, Integer.parseInt(count)).mapToObj(i -> new Thread(() -> {
+            call.accept(i);
+            succeeded.incrementAndGet();
+        })).toList();
+        threads.forEach(Thread::start);
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        return succeeded.get();
+    }
+
+    /** Completes with the first changes of a range, or with the first batches of them. */
+    private CompletableFuture<String> changes(KeyRange range, long from, int count, boolean inBatches) {
         CompletableFuture<String> first = new CompletableFuture<>();
         List<String> shown = new ArrayList<>();
         Watch watch = values.watch(range, from, new ValueListener() {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {
-                changes.forEach(change -> shown.add(change.now().map(ValueCommands::show)
-                        .orElse(change.key() + "@" + change.revision())));
+                Map<Long, List<String>> batches = changes.stream().collect(Collectors.groupingBy(
+                        ValueChange::revision, TreeMap::new,
+                        Collectors.mapping(ValueCommands::show, Collectors.toList())));
+                batches.forEach((at, batch) -> shown
+                        .addAll(inBatches ? List.of("[" + String.join(",", batch) + "]@" + at) : batch));
                 if (shown.size() >= count) {
                     first.complete(String.join(" ", shown.subList(0, count)));
                 }
@@ -116,15 +197,17 @@ final class ValueCommands {
         return first;
     }
 
-    private void commit(String held) {
-        Commit commit = values.commit();
+    private Values fenced(String held) {
         String[] foreign = held.split("@");
         if (foreign.length == 2) {
-            commit.whileValid(
+            return values.whileValid(
                     new Commit.NamedLockToken(foreign[0], new FencingToken(Long.parseLong(foreign[1]))));
-        } else if (!held.equals("-")) {
-            FENCES.get(held).accept(commit);
         }
+        return held.equals("-") ? values : FENCES.get(held).apply(values);
+    }
+
+    private void commit(String held) {
+        Commit commit = fenced(held).commit();
         for (int i = 5; i < words.length; i++) {
             String[] fields = words[i].split(":");
             switch (fields[0]) {
@@ -176,7 +259,7 @@ final class ValueCommands {
         });
         try {
             (words[5].equals("shared") ? locks.shared() : locks).call(wait, set -> {
-                FENCES.put(words[1], commit -> commit.whileHeld(set));
+                FENCES.put(words[1], all -> all.whileHeld(set));
                 driver.print("granted", set.names().stream()
                         .map(name -> '"' + name + "\":" + set.fencingToken(name))
                         .collect(Collectors.joining(",", ",\"tokens\":{", "}")));
@@ -196,10 +279,9 @@ final class ValueCommands {
     /** In Java, a watch reports that a bound key is gone. */
     private void bind(String key) {
         long revision = values.putBound(key, Value.of(text(words[4])));
-        CompletableFuture<String> changed = changes(KeyRange.key(key), revision + 1, 1);
+        CompletableFuture<String> changed = changes(KeyRange.key(key), revision + 1, 1, false);
         changed.thenRun(() -> driver.print("lost", ""));
-        driver.print("granted", ",\"tokens\":{}");
-        end(words[1]).join();
+        awaitEnd();
         changed.cancel(false);
         values.commit().when(Condition.modRevision(key, Condition.Is.EQUAL, revision))
                 .then(Operation.delete(KeyRange.key(key))).run();
@@ -207,7 +289,17 @@ final class ValueCommands {
     }
 
     private static Value increment(Optional<Value> old) {
-        return Value.of(Long.toString(old.map(value -> Long.parseLong(value.text())).orElse(0L) + 1));
+        return Value.of(Long.toString(number(old) + 1));
+    }
+
+    private static long number(Optional<Value> value) {
+        return value.map(found -> Long.parseLong(found.text())).orElse(0L);
+    }
+
+    private static Map<String, String> texts(Map<String, KeyValue> view) {
+        Map<String, String> texts = new TreeMap<>();
+        view.forEach((key, entry) -> texts.put(key, entry.value().text()));
+        return texts;
     }
 
     private static String text(String word) {
@@ -219,6 +311,15 @@ final class ValueCommands {
     private static String show(KeyValue entry) {
         return "%s=%s@%s/%s/%s%s".formatted(entry.key(), entry.value().text(), entry.modRevision(),
                 entry.createRevision(), entry.version(), entry.boundSessionId() == 0 ? "" : "/bound");
+    }
+
+    private static String show(ValueChange change) {
+        return change.now().map(ValueCommands::show).orElse(change.key() + "@" + change.revision());
+    }
+
+    private static String show(Cache cache) {
+        return texts(cache.values()).entrySet().stream().map(String::valueOf)
+                .collect(Collectors.joining(",", "[", cache.isCurrent() ? "] current" : "] stale"));
     }
 
     private static String show(List<KeyValue> entries) {
