@@ -224,7 +224,8 @@ public final class Coordination implements AutoCloseable {
         }
         Session now = session;
         boolean isInside = streams.isInsideWork() || now != null && now.isInsideBlock();
-        CompletableFuture<Void> others = CompletableFuture.allOf(earlierSessions, streams.close(), keyStreams.close());
+        CompletableFuture<Void> others =
+                CompletableFuture.allOf(earlierSessions, streams.close(), keyStreams.close());
         CompletableFuture<Void> ended = now == null
                 ? others
                 : CompletableFuture.allOf(others, now.close(!client.callbacks().isInside()));

@@ -128,7 +128,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     /** Returns what the sidecar lacks for a hold, with the release that has it. */
     private static Optional<String> lackingFeature(HoldResponse.Opened sidecar, HoldRequest.Hold request) {
         if (request.hasKey()) {
-            return sidecar.getBoundKeys() ? Optional.empty() : Optional.of("registrations; upgrade it to 0.9.0");
+            return sidecar.getBoundKeys()
+                    ? Optional.empty()
+                    : Optional.of("registrations; upgrade it to 0.9.0");
         }
         if (!request.hasJob()) {
             return sidecar.getGroups() ? Optional.empty() : Optional.of(GROUPS);

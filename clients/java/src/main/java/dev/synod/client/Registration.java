@@ -7,9 +7,8 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.Status;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +36,7 @@ public final class Registration implements AutoCloseable {
     // On the loop:
     private final Backoff backoff = new Backoff();
     /** The calls that wait for their value, or a later one, to be stored. */
-    private final Set<CompletableFuture<Void>> waiting = new HashSet<>();
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     /** Holds that may still have the key. Their release would delete it, so the next hold must come first. */
     private final ArrayDeque<StreamHold> previous = new ArrayDeque<>();
     /** Only one hold is asked for at a time, so that the puts keep their order. */
@@ -159,10 +158,11 @@ public final class Registration implements AutoCloseable {
         wanted = value;
         wantedVersion++;
         waiting.add(stored);
-        Runnable cancelTimeout = client.loop().cancellable(() -> stored.completeExceptionally(late()), timeoutNanos);
+        Runnable cancelTimeout =
+                client.loop().cancellable(() -> stored.completeExceptionally(late()), timeoutNanos);
         Futures.whenDone(stored, (nothing, failed) -> client.loop().executeWithin(() -> {
             cancelTimeout.run();
-            waiting.remove(stored);
+            waiting.removeIf(CompletableFuture::isDone);
         }));
         bind();
     }
@@ -203,7 +203,8 @@ public final class Registration implements AutoCloseable {
         }
         pending = null;
         // A sidecar of 0.9.0 can report the change of a key without its grant.
-        if (thrown instanceof CoordinationException why && !isReplaced(hold) && !hold.endReason.equals("DELETED")) {
+        if (thrown instanceof CoordinationException why && !isReplaced(hold)
+                && !hold.endReason.equals("DELETED")) {
             StreamHold old = bound;
             if (old != null && old.ended.isDone()) {
                 unbind();

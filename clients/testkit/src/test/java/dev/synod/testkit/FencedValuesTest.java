@@ -64,7 +64,7 @@ final class FencedValuesTest {
             ofToken.put("k", Value.EMPTY);
 
             first.close();
-            second.await(PATIENCE).orElseThrow();
+            assertThat(second.await(PATIENCE)).isPresent();
 
             ofSecond.put("k", Value.EMPTY);
             assertRefuses(ofToken, ERROR_REASON_FENCING_TOKEN_STALE);
@@ -83,7 +83,8 @@ final class FencedValuesTest {
             assertThatThrownBy(() -> values.commit().whileValid(new Commit.NamedLockToken("c", null)))
                     .hasMessageContaining("is null");
             assertThatThrownBy(() -> fenced.compact(1)).hasMessageContaining("cannot be fenced");
-            assertThatThrownBy(() -> fenced.register("k", Value.EMPTY)).hasMessageContaining("cannot be fenced");
+            assertThatThrownBy(() -> fenced.register("k", Value.EMPTY))
+                    .hasMessageContaining("cannot be fenced");
             assertThatThrownBy(() -> values.update("k", old -> null)).hasMessageContaining("returned null");
             assertThatThrownBy(() -> Value.of("\ud83d")).hasMessageContaining("surrogate");
             assertThat(Value.of("\ud83d\ude00").length()).isEqualTo(4);
