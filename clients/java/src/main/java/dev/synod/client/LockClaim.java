@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * releases it. The requests go to the {@link Claim} one after the other. Everything runs on the loop.
  */
 final class LockClaim implements Owned, ClaimOwner {
-    private static final String CALL = "AcquireLock";
+    static final String CALL = "AcquireLock";
 
     private final Client client;
     private final Session session;
@@ -38,6 +38,9 @@ final class LockClaim implements Owned, ClaimOwner {
         final long untilNanos;
         /** Empty if the request would have to wait, but must not. */
         final CompletableFuture<Optional<LockHandle>> result = new CompletableFuture<>();
+        Role role = Role.ALONE;
+        /** The error with which the sidecar has refused the request. */
+        @Nullable CallError refusal;
         private boolean isAsked;
 
         Wanted(LockMode mode, int permits, Wait wait, long untilNanos) {
@@ -65,6 +68,13 @@ final class LockClaim implements Owned, ClaimOwner {
         NOT_AT_ALL,
         TIMED,
         FOR_EVER
+    }
+
+    /** Whether a request belongs to a set, and whether that holds other locks. */
+    enum Role {
+        ALONE,
+        FIRST_OF_SET,
+        LATER_IN_SET
     }
 
     /** One grant of the lock, for all handles that share it. */
@@ -220,6 +230,11 @@ final class LockClaim implements Owned, ClaimOwner {
     }
 
     @Override
+    public boolean waitsForRoom() {
+        return asking == null || asking.role == Role.ALONE;
+    }
+
+    @Override
     public void granted(long token) {
         Grant held = grant == null || grant.loss != null ? new Grant(token) : grant;
         if (held != grant) {
@@ -261,7 +276,10 @@ final class LockClaim implements Owned, ClaimOwner {
     /** A refused check has no request, and changes nothing: only a forced release could be missed. */
     @Override
     public void refused(CallError error) {
-        answer(wanted -> wanted.result.completeExceptionally(Failures.of(error, CALL)));
+        answer(wanted -> {
+            wanted.refusal = error;
+            wanted.result.completeExceptionally(Failures.of(error, CALL));
+        });
     }
 
     @Override

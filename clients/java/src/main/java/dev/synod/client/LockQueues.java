@@ -1,5 +1,7 @@
 package dev.synod.client;
 
+import dev.synod.claim.ClaimSession;
+import dev.synod.claim.SetQueue;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,20 +15,33 @@ final class LockQueues {
     static final int ADMITTED_MAX = 256;
 
     private final Client client;
-    private final Map<String, Queue> byName = new HashMap<>();
+    private final SetQueue sets;
+    private final Map<Line, Queue> byLine = new HashMap<>();
+
+    /**
+     * Sets that hold other locks have a queue of their own. The admitted requests of the other queue may wait
+     * for room at the sidecar, which such a set must never do.
+     */
+    private record Line(String name, boolean holdsOthers) {}
 
     private static final class Queue {
         final Map<LockClaim.Wanted, Runnable> waiting = new LinkedHashMap<>();
         int admitted;
     }
 
-    LockQueues(Client client) {
+    LockQueues(Client client, ClaimSession session) {
         this.client = client;
+        this.sets = new SetQueue(session);
+    }
+
+    SetQueue sets() {
+        return sets;
     }
 
     /** Runs {@code acquire} when it is the turn of {@code wanted}, unless that has ended before. */
     void admit(String name, LockClaim.Wanted wanted, Runnable acquire) {
-        Queue queue = byName.computeIfAbsent(name, absent -> new Queue());
+        var line = new Line(name, wanted.role == LockClaim.Role.LATER_IN_SET);
+        Queue queue = byLine.computeIfAbsent(line, absent -> new Queue());
         if (queue.admitted < ADMITTED_MAX) {
             queue.admitted++;
             acquire.run();
@@ -35,10 +50,10 @@ final class LockQueues {
             wanted.timeOutUnlessAsked(client, name);
         }
         Futures.whenDone(wanted.result,
-                (handle, failure) -> client.loop().executeWithin(() -> ended(name, queue, wanted)));
+                (handle, failure) -> client.loop().executeWithin(() -> ended(line, queue, wanted)));
     }
 
-    private void ended(String name, Queue queue, LockClaim.Wanted wanted) {
+    private void ended(Line line, Queue queue, LockClaim.Wanted wanted) {
         if (queue.waiting.remove(wanted) != null) {
             return;
         }
@@ -47,7 +62,7 @@ final class LockQueues {
             client.loop().execute(next.next());
             next.remove();
         } else if (--queue.admitted == 0) {
-            byName.remove(name);
+            byLine.remove(line);
         }
     }
 }

@@ -65,23 +65,15 @@ public final class LockSet implements AutoCloseable {
         return this;
     }
 
-    /** Releases all locks, as {@link LockHandle#close} does. */
-    @Override
-    public void close() {
-        close(handles);
-    }
-
     @Override
     public String toString() {
         return handles.toString();
     }
 
-    /** After a signal, no lock is released before the listeners of the first handle have returned. */
-    static void close(List<LockHandle> handles) {
-        if (handles.isEmpty()) {
-            return;
-        }
-        LockHandle first = handles.get(0);
+    /** Releases all locks, as {@link LockHandle#close} does. */
+    @Override
+    public void close() {
+        // After a signal, no lock is released before the listeners of the first handle have returned.
         CompletableFuture<Void> signalled = first.closing().exceptionally(clientClosed -> null);
         CompletableFuture<Void> ready =
                 first.releasesAfterListeners() ? signalled : CompletableFuture.completedFuture(null);

@@ -1,19 +1,19 @@
 package dev.synod.client;
 
+import dev.synod.claim.Claim;
 import dev.synod.claim.LockOrder;
 import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.Status;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Acquires a set of locks together. All clients acquire them in the same order, so callers with overlapping
- * sets never deadlock, and none starves. A wait that ends leaves nothing held. Instances are immutable and
- * can be shared.
+ * sets never deadlock, and none starves. While the sidecar has no room for its next request, a set holds
+ * nothing. A wait that ends leaves nothing held. Instances are immutable and can be shared.
  */
 public final class NamedLocks {
     private final Coordination coordination;
@@ -58,24 +58,10 @@ public final class NamedLocks {
      * are as in {@link NamedLock#acquire(Duration)}.
      */
     public LockSet acquire(Duration wait) throws InterruptedException {
-        long began = coordination.client().time().nanos();
-        while (true) {
-            List<LockHandle> handles = new ArrayList<>();
-            boolean isComplete = false;
-            try {
-                isComplete = acquireInto(handles, wait, began);
-            } finally {
-                if (!isComplete) {
-                    LockSet.close(handles);
-                }
-            }
-            if (isComplete) {
-                return new LockSet(handles);
-            }
-            if (left(wait, began).isZero()) {
-                throw new LockTimeoutException(this + " could not be acquired in time", false, null);
-            }
-        }
+        long nanos = Math.max(0, Times.nanos(wait));
+        // Beyond 146 years, sums of nanoseconds would overflow.
+        return new SetRequest(coordination.client(), coordination.session(), names, mode,
+                nanos >= Long.MAX_VALUE / 2 ? Claim.UNLIMITED : nanos).await();
     }
 
     /** Acquires all locks, and waits for them without a limit. */
@@ -105,22 +91,5 @@ public final class NamedLocks {
     @Override
     public String toString() {
         return "locks " + String.join(", ", names);
-    }
-
-    /** Returns false if a lock was lost during the wait for a later one. */
-    private boolean acquireInto(List<LockHandle> handles, Duration wait, long began)
-            throws InterruptedException {
-        for (String name : names) {
-            handles.add(coordination.lock(name).mode(mode).acquire(left(wait, began)));
-            if (handles.subList(0, handles.size() - 1).stream().anyMatch(handle -> !handle.isHeld())) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private Duration left(Duration wait, long began) {
-        Duration waited = Duration.ofNanos(coordination.client().time().nanos() - began);
-        return wait.compareTo(waited) > 0 ? wait.minus(waited) : Duration.ZERO;
     }
 }

@@ -68,7 +68,7 @@ public final class Session {
 
     private Session(Client client, Settings settings, CreateSessionResponse created) {
         this.client = client;
-        lockQueues = new LockQueues(client);
+        lockQueues = new LockQueues(client, new SessionClaims(client, this));
         id = created.getSessionId();
         number = created.getSessionNumber() == 0 ? id : created.getSessionNumber();
         client.own().add(number, id);
@@ -202,6 +202,10 @@ public final class Session {
 
     RequestWindow window() {
         return window;
+    }
+
+    LockQueues lockQueues() {
+        return lockQueues;
     }
 
     SessionClaims claims() {

@@ -63,7 +63,12 @@ public record CallError(String code, String reason, String cause, boolean maybeA
 
     /** Whether the same call may succeed in a moment. */
     public boolean isTemporary() {
-        return kind() == Kind.TEMPORARY || kind() == Kind.OVERLOADED || kind() == Kind.CONNECTION_FULL;
+        return kind() == Kind.TEMPORARY || lacksRoom();
+    }
+
+    /** Whether other calls have used up a limit of the connection or the sidecar. */
+    boolean lacksRoom() {
+        return kind() == Kind.OVERLOADED || kind() == Kind.CONNECTION_FULL;
     }
 
     /** Whether the cluster refuses the call until it is repaired, for example while it is full. */

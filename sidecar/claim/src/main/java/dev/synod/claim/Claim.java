@@ -42,6 +42,7 @@ public final class Claim {
     private final ClaimSession session;
     private final ClaimOwner owner;
     private final Backoff backoff = new Backoff();
+    private final Refusals refusals;
     /** The event that is being handled, and those that arrived meanwhile. */
     private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
 
@@ -66,8 +67,6 @@ public final class Claim {
     private boolean needsCheck;
 
     private @Nullable Call call;
-    /** When the sidecar began to refuse the calls; null while it answers them. */
-    private @Nullable Long refusedNanos;
     private boolean isWithdrawing;
     private boolean isStopped;
 
@@ -75,6 +74,7 @@ public final class Claim {
         this.isElection = isElection;
         this.session = session;
         this.owner = owner;
+        this.refusals = new Refusals(session);
     }
 
     /** Returns an idle claim to a lock. */
@@ -320,10 +320,11 @@ public final class Claim {
         }
         boolean exists = step == Step.CHECK || isCandidate;
         boolean repeats = switch (error.kind()) {
-            case TEMPORARY, OVERLOADED -> true;
-            case CONNECTION_FULL -> exists || !isElection; // waits for locks end, but campaigns stay open
+            case TEMPORARY -> true;
+            case OVERLOADED -> exists || owner.waitsForRoom();
+            case CONNECTION_FULL -> exists || !isElection && owner.waitsForRoom(); // campaigns stay open
             case NEEDS_REPAIR -> exists;
-            case UNAUTHENTICATED -> (exists || isUncertain) && isRefusedOnlyRecently();
+            case UNAUTHENTICATED -> (exists || isUncertain) && refusals.areRecent();
             case TIMED_OUT, OTHER_KIND, ABSENT, DENIED, OTHER -> false;
         };
         if (repeats) {
@@ -350,7 +351,7 @@ public final class Claim {
         boolean mayLast = kind == CallError.Kind.UNAUTHENTICATED || kind == CallError.Kind.OTHER;
         if (kind == CallError.Kind.ABSENT && !error.maybeApplied()) {
             withdrawn(step, 0);
-        } else if (kind == CallError.Kind.DENIED || mayLast && !isRefusedOnlyRecently()) {
+        } else if (kind == CallError.Kind.DENIED || mayLast && !refusals.areRecent()) {
             isStopped = true;
             endRequest();
             session.giveUp(error);
@@ -359,14 +360,6 @@ public final class Claim {
             isUncertain = true;
             repeat(isElection ? Step.RESIGN : Step.CANCEL, error);
         }
-    }
-
-    /** A refusal has one TTL to pass: a client and its sidecar do not get a new token at the same moment. */
-    private boolean isRefusedOnlyRecently() {
-        if (refusedNanos == null) {
-            refusedNanos = session.nowNanos();
-        }
-        return session.nowNanos() - refusedNanos < session.ttlNanos();
     }
 
     /** One call. Results that arrive after the claim has cancelled it are ignored. */
@@ -417,7 +410,7 @@ public final class Claim {
         public void answered(long current) {
             ifCurrent(() -> {
                 if (step != Step.CANCEL) { // the release that follows may be the call that is refused
-                    refusedNanos = null;
+                    refusals.reset();
                 }
                 if (step == Step.CAMPAIGN) {
                     endRequestId();

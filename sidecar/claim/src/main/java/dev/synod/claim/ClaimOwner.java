@@ -15,6 +15,11 @@ public interface ClaimOwner {
         return false;
     }
 
+    /** Whether a request is repeated while the sidecar has no room for it. Otherwise it is refused. */
+    default boolean waitsForRoom() {
+        return true;
+    }
+
     /**
      * The request was granted. The claim keeps the grant until {@link Claim#release}. A repeated campaign
      * reports the same token again.

@@ -1,21 +1,18 @@
 package dev.synod.claim;
 
+import static dev.synod.claim.VirtualSession.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The rules that depend on time, or on an order of events that the simulation does not produce. */
 class ClaimTest {
-    private static final long SECOND = 1_000_000_000;
-
     private final List<String> seen = new ArrayList<>();
     private final List<Claim.Call> calls = new ArrayList<>();
-    private final VirtualSession session = new VirtualSession();
+    private final Owner session = new Owner();
     private final Claim lock = Claim.toLock(session, session);
 
     @Test
@@ -179,62 +176,11 @@ class ClaimTest {
         }
     }
 
-    private record Timer(long dueNanos, Runnable task) {}
-
-    private final class VirtualSession implements ClaimSession, ClaimOwner {
-        final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX);
-        final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::dueNanos));
-        long nowNanos;
-        boolean isGuaranteed = true;
+    private final class Owner extends VirtualSession implements ClaimOwner {
         boolean asksForPermit;
 
-        void pass(int seconds) {
-            nowNanos += seconds * SECOND;
-            while (!timers.isEmpty() && timers.element().dueNanos <= nowNanos) {
-                timers.remove().task.run();
-            }
-        }
-
-        @Override
-        public RequestWindow window() {
-            return window;
-        }
-
-        @Override
-        public long callNanos() {
-            return 5 * SECOND;
-        }
-
-        @Override
-        public long ttlNanos() {
-            return 10 * SECOND;
-        }
-
-        @Override
-        public boolean acceptsGrants() {
-            return isGuaranteed;
-        }
-
-        @Override
-        public void giveUp(CallError refusal) {
-            seen.add("given up");
-        }
-
-        @Override
-        public long nowNanos() {
-            return nowNanos;
-        }
-
-        @Override
-        public long random() {
-            return 0;
-        }
-
-        @Override
-        public Runnable schedule(long delayNanos, Runnable task) {
-            var timer = new Timer(nowNanos + delayNanos, task);
-            timers.add(timer);
-            return () -> timers.remove(timer);
+        Owner() {
+            super(ClaimTest.this.seen);
         }
 
         @Override

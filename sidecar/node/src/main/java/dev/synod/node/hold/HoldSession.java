@@ -4,6 +4,7 @@ import com.google.protobuf.util.Durations;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
+import dev.synod.claim.SetQueue;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CloseSessionRequest;
@@ -36,6 +37,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     private final HoldRequest.Open open;
     private final long patienceNanos;
     private final RequestWindow window = new RequestWindow(REPLIES_MAX);
+    private final SetQueue sets = new SetQueue(this);
     private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
     /** The call that creates or closes the session. */
     private @Nullable LocalStream<?, ?> command;
@@ -95,6 +97,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     /** Whether the session accepts pings and holds. */
     boolean isOpen() {
         return isOpen && !isClosing;
+    }
+
+    SetQueue sets() {
+        return sets;
     }
 
     @Override
