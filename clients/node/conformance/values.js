@@ -26,6 +26,23 @@ function operation(held, kind, key, given) {
   return kind === "list" ? { list: text(key), limit: Number(given) } : { [camel(kind)]: text(key) };
 }
 
+function transfer(client, held, from, to, amount) {
+  return client.transact(async (tx) => {
+    const balances = () => Promise.all([from, to].map(async (key) => Number((await tx.get(key)) ?? 0)));
+    const [source, target] = await balances();
+    for (const [key, balance] of [[from, source - Number(amount)], [to, target + Number(amount)]]) {
+      if (balance) tx.put(key, `${balance}`);
+      else tx.delete(key);
+    }
+    return balances();
+  }, fence(held));
+}
+
+async function successes(count, call) {
+  const results = await Promise.allSettled(Array.from({ length: Number(count) }, (_, i) => call(i)));
+  return results.filter(({ status }) => status === "fulfilled").length;
+}
+
 async function first(count, items) {
   const taken = [];
   for await (const item of items) if (taken.push(item) === count) break;
@@ -46,6 +63,19 @@ const calls = {
   changes: async (client, prefix, start, count) =>
     (await first(Number(count), client.changes(text(prefix), { fromRevision: BigInt(start) }))).map(showChange).join(" "),
   increment: async (client, key, held) => (await client.update(text(key), increment, fence(held))).data,
+  increments: (client, key, count) => successes(count, () => client.update(key, increment)),
+  transfer,
+  transfers: (client, a, b, count) => successes(count, (i) => transfer(client, "-", ...(i % 2 ? [b, a] : [a, b]), 1)),
+  async batches(client, prefix, start, count) {
+    const batches = await first(Number(count), client.batches(text(prefix), { fromRevision: BigInt(start) }));
+    return batches.map(({ changes, revision }) => `[${changes.map(showChange)}]@${revision}`).join(" ");
+  },
+  set: (_, id, data) => grants.get(id).set(text(data)).then(() => ""),
+  registered: (_, id) => grants.get(id).isRegistered,
+  cached(_, id) {
+    const { values, isCurrent } = grants.get(id);
+    return `[${[...values.keys()].sort().map((key) => `${key}=${values.get(key).data}`)}] ${isCurrent ? "current" : "stale"}`;
+  },
   async commit(client, held, ...items) {
     const transaction = fence(held);
     for (const [part, ...fields] of items.map((item) => item.split(":"))) {
@@ -72,6 +102,15 @@ export function valueCommands(clients, emit) {
     return ended;
   }
 
+  async function keepOpen(id, open) {
+    const { signal, ended } = untilEnd(id);
+    grants.set(id, await open(signal));
+    emit(id, "granted", { tokens: {} });
+    await ended;
+    await grants.get(id).close();
+    emit(id, "done");
+  }
+
   return {
     async value(id, client, verb, ...words) {
       emit(id, "done", { text: `${await calls[camel(verb)](clients.get(client), ...words)}` });
@@ -89,14 +128,11 @@ export function valueCommands(clients, emit) {
       await bound.release();
       emit(id, "done");
     },
-    async candidate(id, client, name) {
-      const { ended } = untilEnd(id);
-      const candidate = clients.get(client).candidate(name);
-      grants.set(id, candidate);
-      emit(id, "granted", { tokens: {} });
-      await ended;
-      await candidate.close();
-      emit(id, "done");
+    candidate: (id, client, name) => keepOpen(id, () => clients.get(client).candidate(name)),
+    register: (id, client, key, data) => keepOpen(id, (signal) => clients.get(client).register(key, text(data), { signal })),
+    cache(id, client, prefix) {
+      const onChange = (view) => emit(id, "view", { values: Object.fromEntries([...view].map(([key, { data }]) => [key, `${data}`])) });
+      return keepOpen(id, () => clients.get(client).cache(text(prefix), { onChange }));
     },
     async update(id, client, key) {
       const { ended } = untilEnd(id);

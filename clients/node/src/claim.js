@@ -31,6 +31,11 @@ export class Claim {
    * @type {Claim | undefined}
    */
   place;
+  /**
+   * Of a key: the registration that binds it again after a loss, and that decides when this claim is dropped.
+   * @type {object | undefined}
+   */
+  keeper;
   /** Whether the work of a shard must end, although its hold stays valid. */
   moving = false;
   /** Whether the application got the token. */
@@ -102,7 +107,7 @@ export class Claim {
     this.error = error;
     this.decided.fire();
     this.over.fire();
-    if (!error || !this.granted || !this.session) return;
+    if (!error || !this.granted || !this.session || this.keeper) return;
     this.alarm.set(this.session.ttlMs, () => this.drop(), this.blocks > 0);
     const message = `${this.title} was lost, so stop the work that depends on it. ${error.message}`;
     this.error = new LockLost(message, error.reason);

@@ -11,6 +11,8 @@ import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
 const WAITS_PER_NAME = 8;
 /** How long the answer of the sidecar may take after the limit of a wait. */
 const ANSWER_MS = 1800;
+/** Registrations keep at most this many sessions that were given up. */
+const PINNED_MAX = 8;
 /** The reasons with which a wait ends together with its session. */
 const SESSION_ENDED = ["SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "CLAIM_LOST"];
 
@@ -81,6 +83,11 @@ export class Claims {
     return this.#granted().some((claim) => claim.blocks);
   }
 
+  /** The session that gets new claims. */
+  get session() {
+    return this.#session;
+  }
+
   /** Why nothing can be granted at this moment, if that is known. */
   get obstacle() {
     return this.#outage ?? (this.#session?.leftMs() ? undefined : this.#session?.delay());
@@ -128,6 +135,15 @@ export class Claims {
   cancel(claim, error) {
     this.#end(claim, error);
     this.#proceed();
+  }
+
+  /**
+   * Lets the sessions that were given up be closed, as far as a registration is concerned.
+   * @param {object | undefined} keeper undefined for all
+   * @param {Session} [kept] the session that may still have its key
+   */
+  unpin(keeper, kept) {
+    for (const session of this.#sessions) if (session !== kept) session.unpin(keeper);
   }
 
   /**
@@ -267,6 +283,7 @@ export class Claims {
         this.#proceed();
       },
       space: (count) => this.#resume(count),
+      steady: () => this.unpin(undefined, session),
       granted: (claim) => {
         this.#dequeue(claim);
         this.#proceed();
@@ -287,7 +304,8 @@ export class Claims {
     if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
     if (late || !isPassing(error)) return this.cancel(claim, error);
-    if (claim.isAssigned && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
+    const isInBackground = claim.isAssigned || claim.keeper;
+    if (isInBackground && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
       this.settings.log(keepsTrying(claim, error));
     }
     this.#waits.set(claim, error);
@@ -311,6 +329,7 @@ export class Claims {
    */
   #givenUp(session, error, waits) {
     this.#session = undefined;
+    for (const old of [...this.#sessions].slice(0, -PINNED_MAX)) old.unpin();
     if (this.closed) return;
     // The error of an open stream may concern a single claim. If it concerns all, the next session fails to open.
     if (session.opened ? error.reason === "MALFORMED" : !isPassing(error)) {

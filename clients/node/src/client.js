@@ -3,12 +3,13 @@ import { checkWork, runBlock } from "./block.js";
 import { Candidate } from "./candidate.js";
 import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
-import { toBase64, toName } from "./data.js";
+import { CLAIM_BYTES_MAX, toBase64, toName } from "./data.js";
 import { asMaybeApplied, check, checkType, closed, invalid, show } from "./errors.js";
 import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
 import { perform, runAll } from "./job.js";
 import { readOptions, warn, warnOnce } from "./options.js";
+import { hasStored, Registration } from "./registration.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
 import { Values } from "./values.js";
@@ -18,7 +19,6 @@ import { finishAtTermination } from "./work.js";
 
 // The sidecar ends the whole stream after a line that it cannot read, so such requests must not be sent.
 const NAME_BYTES_MAX = 256;
-const CANDIDATE_BYTES_MAX = 4096;
 const REPLICA_BYTES_MAX = 512;
 const LOCKS_MAX = 16;
 const SCHEDULE_BYTES_MAX = 1024;
@@ -84,6 +84,10 @@ export class Client extends Values {
     const { ttlMs = 10_000, timeoutMs = 30_000, log = warn, ...given } = readOptions("new Client", options, arguments[1]);
     super({
       timeoutMs,
+      log: (message) => this.#log(message),
+      isClosed: () => this.#claims.closed,
+      started: () => this.#sidecar.startup.wait(),
+      timedOut: () => this.#sidecar.failure("timed out"),
       call: (method, request, options) => this.#call(method, request, options),
       follow: (route, read, options, position) => this.#follow(route, read, options, position),
     });
@@ -176,9 +180,32 @@ export class Client extends Values {
   async bind(key, value, options) {
     const { waitMs, signal } = readOptions("bind", options, arguments[3]);
     if (value === undefined || value === null) warnOnce(`The value of bind is ${value}. Pass "" for an empty value.`);
-    const claim = newClaim(key, { key, value: toBase64(value ?? "", CANDIDATE_BYTES_MAX) }, waitMs);
+    const claim = newClaim(key, { key, value: toBase64(value ?? "", CLAIM_BYTES_MAX) }, waitMs);
     await this.#acquire(claim, signal);
     return new BoundKey(claim);
+  }
+
+  /**
+   * Binds a key as `bind` does, and keeps it bound in the background, through any loss or outage, until the registration
+   * or the client is closed. If another process binds the same key, it stands by until that one has gone.
+   * @param {string} key
+   * @param {string | Uint8Array} value at most 4 KiB
+   * @param {WaitOptions} [options] limit the wait for the first binding
+   */
+  async register(key, value, options) {
+    const { waitMs, signal } = readOptions("register", options, arguments[3]);
+    const claim = newClaim(key, { key, value: toBase64(value, CLAIM_BYTES_MAX) }, waitMs);
+    if (this.#claims.closed) throw closed();
+    signal?.throwIfAborted();
+    const registration = new Registration(this.#claims, this.#sidecar, claim);
+    try {
+      await this.#acquire(claim, signal);
+    } catch (error) {
+      if (hasStored(claim) && !signal?.aborted) return registration;
+      void registration.close();
+      throw error;
+    }
+    return registration;
   }
 
   /**
@@ -289,10 +316,9 @@ export class Client extends Values {
   }
 
   /**
-   * Aborts the signals of all holds, and ends waits, candidates and watches. A hold with a running callback is released
-   * when that ends, or after one TTL; the others at once. Inside such a callback, this resolves without waiting. Before
-   * all that, runs and shards get their `finishWithinMs`, during which the client
-   * still works.
+   * Aborts the signals of all holds, and ends waits, candidates, registrations, caches and watches. A hold with a running
+   * callback is released when that ends, or after one TTL; the others at once. Inside such a callback, this resolves
+   * without waiting. Before all that, runs and shards get their `finishWithinMs`, during which the client still works.
    */
   close() {
     return this.#claims.close();
@@ -307,11 +333,11 @@ export class Client extends Values {
    * @template T
    * @param {string} route
    * @param {(messages: AsyncIterable<any>) => AsyncIterable<T>} read
-   * @param {WatchOptions} options
+   * @param {import("./values.js").FollowOptions} options
    * @param {() => bigint} [position]
    * @returns {AsyncGenerator<T, void>}
    */
-  async *#follow(route, read, { signal, onCurrent = () => {} }, position) {
+  async *#follow(route, read, { signal, onCurrent = () => {}, onRetry }, position) {
     if (signal?.aborted || this.#claims.closed) return;
     const path = `/v1/${route}?namespace=${encodeURIComponent(this.#namespace)}`;
     const ending = new AbortController();
@@ -319,7 +345,7 @@ export class Client extends Values {
     signal?.addEventListener("abort", end);
     this.#watches.add(ending);
     try {
-      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, log: this.#log, position });
+      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, onRetry, log: this.#log, position });
     } finally {
       signal?.removeEventListener("abort", end);
       this.#watches.delete(ending);
@@ -404,7 +430,7 @@ function newLockSet(names, { waitMs = Infinity, shared = false }) {
  * @param {string | Uint8Array} value
  */
 function toCampaign(name, value) {
-  return { election: name, value: toBase64(value, CANDIDATE_BYTES_MAX) };
+  return { election: name, value: toBase64(value, CLAIM_BYTES_MAX) };
 }
 
 /**

@@ -4,6 +4,8 @@ import { check, checkType, invalid, show } from "./errors.js";
 
 // The HTTP port would refuse a much larger value with another reason.
 const VALUE_BYTES_MAX = 1 << 20;
+/** The value of a candidate or a bound key. The sidecar ends the whole stream after a line that is too long. */
+export const CLAIM_BYTES_MAX = 4096;
 
 /**
  * Returns a copy of the bytes of a value.

@@ -76,12 +76,13 @@ export function notGranted(name, waitMs, obstacle) {
 }
 
 /**
- * The line of the log for a job or a group that the sidecar has refused.
- * @param {{ name: string, isJob: boolean }} claim
+ * The line of the log for a job, a group or a registration that the sidecar has refused.
+ * @param {{ name: string, target?: string }} claim
  * @param {SynodError} error
  */
-export function keepsTrying({ name, isJob }, error) {
-  return `The ${isJob ? "job" : "replica of the group"} "${name}" does not run, and keeps trying. ${error.message}`;
+export function keepsTrying({ name, target }, error) {
+  if (target === "key") return `The registration of "${name}" has failed, and keeps trying. ${error.message}`;
+  return `The ${target === "job" ? "job" : "replica of the group"} "${name}" does not run, and keeps trying. ${error.message}`;
 }
 
 export function closed() {

@@ -19,6 +19,7 @@ const OPTIONS = {
   lockAll: [...WAIT, "shared"],
   withLocks: [...WAIT, "shared"],
   bind: WAIT,
+  register: WAIT,
   lead: [...WAIT, "value"],
   candidate: ["value", "onError"],
   waitUntilElected: WAIT,
@@ -36,6 +37,8 @@ const OPTIONS = {
   put: ["ifRevision", "whileHeld"],
   delete: ["ifRevision", "whileHeld"],
   update: ["whileHeld"],
+  transact: ["whileHeld"],
+  cache: ["onChange"],
   deletePrefix: ["whileHeld"],
   commit: ["when", "then", "otherwise", "whileHeld"],
   "the operation put": ["put", "value", "boundTo"],
@@ -45,7 +48,7 @@ const OPTIONS = {
   "the operation list": ["list", "limit"],
 };
 /** Programs for release 0.9.0 may pass empty guards and unknown options to all other calls, which only warn. */
-const STRICT = ["batches"];
+const STRICT = ["batches", "transact", "register", "set", "cache", "cache.get", "tx.get", "tx.put", "tx.delete"];
 
 /** The types of options. The others are checked where they are converted. */
 const TYPES = {
@@ -55,7 +58,7 @@ const TYPES = {
     ...["permits", "attempts", "retries", "shards", "maxShards"],
   ],
   boolean: ["shared"],
-  function: ["log", "onError", "onCurrent"],
+  function: ["log", "onError", "onCurrent", "onChange"],
   array: ["when", "then", "otherwise"],
   AbortSignal: ["signal"],
 };
@@ -134,7 +137,8 @@ function checkNames(call, given, known, advice) {
   if (given === undefined) return;
   if (!isOptions(given)) throw invalid(`${call} got ${show(given)} in the place of its options. ${advice}`);
   for (const name in given) {
-    if (known.includes(name)) continue;
+    const isMethod = !Object.hasOwn(given, name) && typeof given[name] === "function"; // as of an AbortController
+    if (known.includes(name) || isMethod) continue;
     const meant = known.find((each) => simplify(each) === simplify(name));
     check(!meant, `${call} has no option ${name}. Write ${meant}.`);
     check(!GUARD_NAMES.includes(simplify(name)), `${call} cannot apply ${name} in this place. ${advice}`);

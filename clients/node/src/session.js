@@ -12,6 +12,7 @@ import { Alarm, atMost, event } from "./waiting.js";
  * @property {() => boolean} hasWaits
  * @property {() => void} ready the session accepts more claims
  * @property {(count: number) => void} space the sidecar may have space for this number of refused claims
+ * @property {() => void} steady the session has been guaranteed for one TTL
  * @property {(claim: Claim) => void} granted
  * @property {(claim: Claim, error: SynodError) => void} refused
  * @property {(error: SynodError, waits: Claim[]) => void} givenUp
@@ -27,7 +28,8 @@ export const CHANGED = ["REPLACED", "DELETED"];
 
 /**
  * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
- * when the last one is dropped. The socket stays open until then, because its end would free the locks.
+ * when the last one is dropped and no registration pins it. The socket stays open until then, because its end would free
+ * the locks and delete the keys.
  */
 export class Session {
   #sidecar;
@@ -37,6 +39,12 @@ export class Session {
   #guarantee;
   #pings;
   #expiry = new Alarm();
+  #steadiness = new Alarm();
+  /**
+   * The registrations whose keys may be bound to this session.
+   * @type {Set<object>}
+   */
+  #pins = new Set();
   /** The secret key, while the session needs to be closed. Sidecars before 0.4.0 send none. */
   #key = "0";
   #lastId = 0;
@@ -120,6 +128,7 @@ export class Session {
     claim.session = this;
     claim.id = ++this.#lastId;
     claim.asked++;
+    if (claim.keeper) this.#pins.add(claim.keeper);
     this.claims.set(claim.id, claim);
     const request = claim.target === "group" && !this.#hasGroupTimes ? withoutTimes(claim.request) : claim.request;
     this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl } });
@@ -134,10 +143,17 @@ export class Session {
     if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
     // The grant of a job may be on its way, so its drop is always awaited. A group can be joined again only after it.
     const isPlace = claim.target === "group";
-    const awaited = claim.isJob || isPlace ? !this.#failure : claim.granted && this.#guaranteed;
+    const awaited = claim.isJob || isPlace ? !this.#failure : (claim.granted || claim.keeper) && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
     const leaveMs = isPlace ? Math.max(this.ttlMs, claim.finishWithinMs) : 0;
     claim.alarm.set(this.#sidecar.timeoutMs + leaveMs, () => this.#forget(claim));
+  }
+
+  /** @param {object} [keeper] by default, all */
+  unpin(keeper) {
+    if (keeper) this.#pins.delete(keeper);
+    else this.#pins.clear();
+    this.#retireIfEmpty();
   }
 
   /** Returns the remaining guarantee. If it has ended, all holds are lost before this returns. */
@@ -223,6 +239,7 @@ export class Session {
       this.#listener.ready();
     } else if (pong) {
       this.#guarantee.pong(Number(pong.sequence), parseFloat(pong.guaranteedFor) * 1000);
+      if (!this.#guaranteed) this.#steadiness.set(this.ttlMs, this.#listener.steady, false);
       this.#guaranteed = true;
       this.#awaitExpiry();
       for (const claim of this.claims.values()) this.#handOut(claim);
@@ -275,10 +292,12 @@ export class Session {
   /** @param {SynodError} error */
   #loseAll(error) {
     this.#guaranteed = false;
+    this.#steadiness.clear();
     this.loss = error;
     for (const claim of [...this.claims.values()]) {
       if (claim.dropped) this.#forget(claim);
       else if (claim.granted) this.#lose(claim, error);
+      if (claim.keeper && this.#failure) claim.drop(); // only its pin keeps the session now
     }
     this.adjustRef();
   }
@@ -290,7 +309,8 @@ export class Session {
   #lose(claim, error) {
     if (claim.ended) return;
     claim.end(error);
-    if (!claim.place?.error) this.#log(`${claim.error?.message}`); // one line is enough for all shards of a replica
+    // One line is enough for all shards of a replica, and a registration writes its own.
+    if (!claim.place?.error && !claim.keeper) this.#log(`${claim.error?.message}`);
   }
 
   /** @param {Claim} claim a wait, which may be sent again */
@@ -305,7 +325,11 @@ export class Session {
     this.claims.delete(claim.id);
     claim.free();
     this.adjustRef();
-    if (this.#failure && !this.claims.size) this.#emptied.fire();
+    this.#retireIfEmpty();
+  }
+
+  #retireIfEmpty() {
+    if (this.#failure && !this.claims.size && !this.#pins.size) this.#emptied.fire();
   }
 
   /** @param {object} message */
@@ -323,7 +347,7 @@ export class Session {
     for (const claim of waits) this.#detach(claim);
     this.#listener.givenUp(this.#failure, waits);
     this.#loseAll(this.#failure);
-    if (!this.claims.size) this.#emptied.fire();
+    this.#retireIfEmpty();
   }
 
   /** No time limit applies, because a session does not expire while the cluster has no leader. */

@@ -1,21 +1,21 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { isGeneratorFunction } from "node:util/types";
 import { enclosingBlocks } from "./block.js";
+import { Cache } from "./cache.js";
 import { toBase64, toData, toName, toNumber } from "./data.js";
-import { checkType, RevisionCompacted, SynodError } from "./errors.js";
+import { check, checkType, RevisionCompacted, SynodError } from "./errors.js";
 import { Fencing } from "./fences.js";
 import { readOptions } from "./options.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
+import { Attempt, Conflict, repeat } from "./updates.js";
 import { readBatches, views } from "./watch.js";
 
 /** @import { Candidate } from "./candidate.js" */
 /** @import { WatchOptions } from "./client.js" */
 /** @import { Grant, Hold, LockSet, PortableFence } from "./hold.js" */
 /** @import { Filled } from "./overloads.js" */
+/** @import { Tx } from "./updates.js" */
 
 const PAGE_KEYS = 1000;
-/** The range of the longest pause between two attempts of an update. */
-const PAUSE_MS_MIN = 10;
-const PAUSE_MS_MAX = 250;
 
 /** @typedef {{ data: Buffer, revision: bigint }} Value */
 /**
@@ -85,22 +85,34 @@ const PAUSE_MS_MAX = 250;
  */
 /** @typedef {{ succeeded: boolean, results: Result[], revision: bigint }} CommitResult */
 
+/** @typedef {WatchOptions & { onRetry?: (error: SynodError) => void }} FollowOptions */
+/**
+ * What the client offers to its calls for values. Programs do not use it.
+ * @typedef {object} Connection
+ * @property {number} timeoutMs
+ * @property {(message: string) => void} log
+ * @property {() => boolean} isClosed
+ * @property {() => Promise<void>} started resolves when the agent of the pod has connected
+ * @property {() => SynodError} timedOut
+ * @property {(method: string, request: object, options?: { writes?: boolean, deadline?: number }) => Promise<any>} call
+ * @property {<T>(
+ *   route: string, read: (messages: AsyncIterable<any>) => AsyncIterable<T>, options: FollowOptions, position?: () => bigint,
+ * ) => AsyncIterable<T>} follow
+ */
+
 /** The calls of a client for values. */
 export class Values {
   #client;
+  /** @type {import("./turns.js").Line} */
+  #line;
 
   /**
    * Only the client calls this.
-   * @param {{
-   *   timeoutMs: number,
-   *   call: (method: string, request: object, options?: { writes?: boolean, deadline?: number }) => Promise<any>,
-   *   follow: <T>(
-   *     route: string, read: (messages: AsyncIterable<any>) => AsyncIterable<T>, options: WatchOptions, position?: () => bigint,
-   *   ) => AsyncIterable<T>,
-   * }} client
+   * @param {Connection} client
    */
   constructor(client) {
     this.#client = client;
+    this.#line = { queues: new Map(), waiting: 0, timeoutMs: client.timeoutMs };
   }
 
   /**
@@ -111,8 +123,7 @@ export class Values {
    */
   async get(key, options) {
     const { atRevision = 0n } = readOptions("get", options, arguments[2]);
-    const request = { key: toName("key", key), atRevision: toNumber("atRevision", atRevision) };
-    const { found, value } = await this.#client.call("ValueService/GetValue", request);
+    const { found, value } = await this.#read(toName("key", key), toNumber("atRevision", atRevision));
     return found ? toValue(value) : undefined;
   }
 
@@ -166,7 +177,7 @@ export class Values {
    * Stores the result of `change` for the bytes of a key, or for undefined if it does not exist, and returns it. If
    * somebody changes the key meanwhile, it starts again after a pause, so `change` may be called several times. After
    * the timeout, the code of the error is REVISION_MISMATCH. At most one result is stored, and after an error none,
-   * unless the error has `maybeApplied`.
+   * unless the error has `maybeApplied`. The updates of one key in this client take turns.
    * @param {string} key
    * @param {Update} change
    * @param {FenceOptions} [conditions]
@@ -176,19 +187,45 @@ export class Values {
     toName("key", key);
     checkType("change", change, "function");
     const fencing = new Fencing(readOptions("update", conditions, arguments[3]).whileHeld);
-    const deadline = performance.now() + this.#client.timeoutMs;
-    for (let pauseMs = PAUSE_MS_MIN; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
-      const current = await this.get(key);
+    await this.#client.started();
+    return repeat(this.#line, [key], async (deadline) => {
+      const { found, value } = await this.#read(key, "0", deadline);
+      const current = found ? toValue(value) : undefined;
       const data = toData(await change(current?.data));
       try {
         const request = { ...keyRequest(key, current?.revision ?? 0n), value: data.toString("base64") };
         return { data, revision: BigInt((await this.#write("PutValue", request, fencing)).revision) };
       } catch (error) {
-        const wasChanged = error instanceof SynodError && error.reason === "REVISION_MISMATCH" && !error.maybeApplied;
-        if (!wasChanged || performance.now() >= deadline) throw error;
+        if (error instanceof SynodError && error.reason === "REVISION_MISMATCH" && !error.maybeApplied) return new Conflict(error);
+        throw error;
       }
-      await sleep(Math.random() * pauseMs);
-    }
+    });
+  }
+
+  /**
+   * Like `update`, for up to 128 keys: `work` reads and writes through `tx`, and its writes are stored together if no key
+   * that it has read was changed meanwhile. Otherwise it is called again. This resolves to its result.
+   * @template T, O
+   * @param {(tx: Tx) => T | Promise<T>} work
+   * @param {Filled<O, FenceOptions>} [conditions]
+   * @returns {Promise<T>}
+   */
+  async transact(work, conditions) {
+    checkType("the work", work, "function");
+    check(!isGeneratorFunction(work), "the work is a generator, which would never run; use an async function");
+    const fencing = new Fencing(readOptions("transact", conditions, arguments[2]).whileHeld);
+    await this.#client.started();
+    return repeat(this.#line, [], async (deadline, claim) => {
+      const attempt = new Attempt((key, atRevision) => this.#read(key, atRevision, atRevision ? undefined : deadline));
+      const result = await attempt.run(work);
+      if (result instanceof Conflict) return result;
+      const { conditions, operations } = attempt;
+      if (!operations.length && !fencing.forRequest().length) return result;
+      const request = { compares: conditions.map(toCompare), success: operations.map(toOperation) };
+      const { succeeded } = await this.#write("Commit", request, fencing, await claim(conditions.map(({ key }) => key)));
+      const message = "Others always changed the keys of the transaction first, so it has stored nothing. Try again, or raise timeoutMs.";
+      return succeeded ? result : new Conflict(new SynodError(message, "REVISION_MISMATCH"));
+    });
   }
 
   /**
@@ -240,6 +277,17 @@ export class Values {
   }
 
   /**
+   * Reads all values under a prefix, and keeps them current in the background until the cache or the client is closed.
+   * @param {string} [prefix]
+   * @param {{ onChange?: import("./cache.js").Listener }} [options] `onChange` gets each view, the first too. It is not
+   *   awaited, and its errors are logged
+   */
+  async cache(prefix = "", options) {
+    const { onChange } = readOptions("cache", options, arguments[2]);
+    return Cache.open(this.#client, toName("prefix", prefix), onChange);
+  }
+
+  /**
    * Yields the changes under a prefix once and in order, in one batch for each revision, also after an outage, until the
    * signal aborts or the client is closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
    * @template O
@@ -272,12 +320,23 @@ export class Values {
   }
 
   /**
+   * @param {string} key
+   * @param {string} [atRevision]
+   * @param {number} [deadline]
+   */
+  #read(key, atRevision, deadline) {
+    return this.#client.call("ValueService/GetValue", { key, atRevision }, { deadline });
+  }
+
+  /**
    * @param {string} method
    * @param {object} request
    * @param {Fencing} fencing
+   * @param {number} [deadline]
    */
-  #write(method, request, fencing) {
-    const write = this.#client.call(`ValueService/${method}`, { ...request, fences: fencing.forRequest() }, { writes: true });
+  #write(method, request, fencing, deadline) {
+    const fences = fencing.forRequest();
+    const write = this.#client.call(`ValueService/${method}`, { ...request, fences }, { writes: true, deadline });
     for (const { writes } of [...enclosingBlocks(), ...fencing.claims]) writes.add(write);
     return write;
   }

@@ -16,10 +16,11 @@ import { toChange, toValue } from "./transaction.js";
  * @param {object} options
  * @param {AbortSignal} options.signal
  * @param {(current: boolean) => void} options.onCurrent
+ * @param {(error: import("./errors.js").SynodError) => void} [options.onRetry]
  * @param {(message: string) => void} options.log
  * @param {() => bigint} [options.position]
  */
-export async function* follow(sidecar, path, read, { signal, onCurrent, log, position }) {
+export async function* follow(sidecar, path, read, { signal, onCurrent, onRetry, log, position }) {
   if (sidecar.startup.lasts) await sidecar.startup.wait(signal);
   const deadline = performance.now() + sidecar.timeoutMs;
   const leftMs = () => (sidecar.reached ? Infinity : deadline - performance.now());
@@ -48,6 +49,7 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, log, pos
     const error = sidecar.failure(cause);
     const passing = isTemporary(error) || error.reason === "SLOW_CONSUMER" || (error.reason === "REVISION_COMPACTED" && !position);
     if (!passing || leftMs() <= 2 * RETRY_MS) throw error;
+    onRetry?.(error);
     if (sidecar.reached && !logged) {
       logged = true;
       log(`The watch of ${path} is not current, and will connect again. ${error.message}`);

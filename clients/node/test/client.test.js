@@ -11,6 +11,8 @@ import "./groups.js";
 import "./watches.js";
 import "./values.js";
 import "./mistakes.js";
+import "./updates.js";
+import "./registrations.js";
 import "./startup.js";
 
 test("a lock excludes others until its work ends", async () => {

@@ -1,5 +1,5 @@
 // Only its types are checked.
-import type { Candidate, Client, Conditions, Hold, PortableFence } from "@synod/client";
+import type { Candidate, Client, Conditions, Hold, PortableFence, Tx } from "@synod/client";
 
 declare const synod: Client;
 declare const candidate: Candidate;
@@ -10,8 +10,11 @@ declare const maybe: bigint | undefined;
 synod.put("k", "v", conditions);
 synod.put("k", "v", { whileHeld: [candidate, hold, hold.fence satisfies PortableFence] });
 synod.put("k", "v", { whileHeld: candidate.hold, ifRevision: maybe }); // only deprecated
+synod.transact((tx: Tx) => tx.get("k"), { whileHeld: candidate }) satisfies Promise<Buffer | undefined>;
 synod.batches("", { fromRevision: 1n, signal: undefined });
 
+// @ts-expect-error
+synod.transact(() => {}, { whileHeld: candidate.hold });
 // @ts-expect-error
 synod.batches("", { fromRevision: maybe });
 // @ts-expect-error

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { logged, startProxy, synod, until } from "./fixture.js";
+import { listen, logged, sidecar, startProxy, synod, until } from "./fixture.js";
 
 test("a watch and an observer outlast an outage, and report it", async (t) => {
   const proxy = await startProxy(t);
@@ -34,6 +34,44 @@ test("a watch and an observer outlast an outage, and report it", async (t) => {
   await loops;
   await expect(false);
   await synod.close();
+});
+
+test("a cache keeps its view through an outage and through errors of its listener", async (t) => {
+  const proxy = await startProxy(t);
+  await synod.put("c/k", "old");
+  const cache = await proxy.client().cache("c/", { onChange: async () => assert.fail("a bug of the program") });
+  const { values } = cache;
+  assert.ok(cache.isCurrent && cache.values === values);
+  assert.throws(() => values.delete("c/k"), { code: "ARGUMENT_INVALID" });
+  assert.throws(() => cache.get("k"), { code: "ARGUMENT_INVALID" });
+
+  proxy.down = true;
+  proxy.cut();
+  await until(() => !cache.isCurrent);
+  await synod.put("c/k", "new");
+  assert.equal(`${cache.get("c/k").data}`, "old");
+  proxy.down = false;
+  await until(() => cache.isCurrent);
+  assert.equal(`${cache.get("c/k").data} ${values.get("c/k").data}`, "new old");
+  assert.match(logged.join(), /onChange .* a bug of the program/);
+  await cache.close();
+  assert.throws(() => cache.values, { code: "CLIENT_CLOSED" });
+});
+
+test("a cache fails like a read at its start, and outlasts a later refusal", async (t) => {
+  await assert.rejects(synod.cache("a b"), { code: "NAME_INVALID" });
+  const view = `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify({ snapshot: { values: [] }, revision: "1" })}\n`;
+  const refusal = `HTTP/1.1 403 Forbidden\r\n\r\n${JSON.stringify({ error: { reason: "PERMISSION_DENIED", message: "no right" } })}`;
+  const answers = [view, refusal, refusal, view];
+  const { endpoint } = await listen(t, (socket) => socket.on("error", () => {}).once("data", () => socket.end(answers.shift())));
+  const onChange = t.mock.fn();
+  const client = sidecar.client({ endpoint, log: (line) => logged.push(line) });
+  const cache = await client.cache("", { onChange });
+  await until(() => onChange.mock.callCount() === 2);
+  assert.equal(logged.filter((line) => line.includes("no right")).length, 1);
+  await client.close();
+  assert.throws(() => cache.get("k"), { code: "CLIENT_CLOSED" });
+  await assert.rejects(client.cache(), { code: "CLIENT_CLOSED" });
 });
 
 test("a refusal, or an error of onCurrent, ends a watch", async () => {

@@ -1,0 +1,127 @@
+import { SynodError } from "./errors.js";
+import { Alarm, CALLS_MAX, event, tooManyCalls } from "./waiting.js";
+
+/** Turns only save work, so a slow, hanging or nested function must not hold the others up for longer. */
+const TURN_MS = 1000;
+
+/**
+ * The turns for one key in the order of their arrival, and when an update of the key last came to its end.
+ * @typedef {{ turns: Set<Turn>, progressMs: number }} Queue
+ */
+/** @typedef {{ queues: Map<string, Queue>, waiting: number, timeoutMs: number }} Line */
+
+/**
+ * The place of one update among those of its client. It has its turn when it is the first in the queues of all its keys.
+ * It joins all of them in one step, so all queues have the same order, and nothing can deadlock.
+ */
+export class Turn {
+  #line;
+  /** @type {Set<string>} */
+  #keys = new Set();
+  /**
+   * Empty while it neither waits nor has its turn.
+   * @type {Map<string, Queue>}
+   */
+  #queues = new Map();
+  /** The number of queues in which it is not the first. */
+  #behind = 0;
+  /** When it joined the queues, or an update ahead of it last succeeded. */
+  #countedMs = 0;
+  #alarm = new Alarm();
+  #decided = event();
+  /** The end of the timeout, without the time in which this update waited for others that succeeded. */
+  deadline;
+
+  /** @param {Line} line */
+  constructor(line) {
+    this.#line = line;
+    this.deadline = performance.now() + line.timeoutMs;
+  }
+
+  /**
+   * Whether it has asked for all these keys, even if its turn has ended since.
+   * @param {string[]} keys
+   */
+  covers(keys) {
+    return keys.every((key) => this.#keys.has(key));
+  }
+
+  /**
+   * Waits for its turn at these keys and at all previous ones. If it had to wait, it resolves to the deadline for the next
+   * request, so that the wait and the request together stay within the timeout.
+   * @param {string[]} keys
+   */
+  async take(keys) {
+    if (this.covers(keys) && this.#queues.size === this.#keys.size) return undefined;
+    this.#leave();
+    if (this.#line.waiting >= CALLS_MAX) throw tooManyCalls();
+    for (const key of keys) this.#keys.add(key);
+    this.#join();
+    if (!this.#behind) return void this.#begin();
+    this.#line.waiting++;
+    this.#awaitProgress();
+    await this.#decided.fired;
+    this.#line.waiting--;
+    if (!this.#behind) return this.#waitsUntil;
+    const message = `No earlier update of the same keys has succeeded within ${this.#line.timeoutMs} ms, so this one has stored nothing. Try again later.`;
+    throw new SynodError(message, "UNAVAILABLE", { unavailable: true });
+  }
+
+  /** @param {boolean} isProgress whether the cluster has served this update */
+  end(isProgress) {
+    for (const key of isProgress ? this.#keys : []) {
+      const queue = this.#line.queues.get(key);
+      if (queue) queue.progressMs = performance.now();
+    }
+    this.#leave();
+  }
+
+  get #waitsUntil() {
+    return this.#countedMs + this.#line.timeoutMs;
+  }
+
+  #join() {
+    this.#behind = 0;
+    this.#decided = event();
+    this.#countedMs = performance.now();
+    for (const key of this.#keys) {
+      const queue = this.#line.queues.get(key) ?? { turns: new Set(), progressMs: 0 };
+      if (queue.turns.add(this).size > 1) this.#behind++;
+      this.#line.queues.set(key, queue);
+      this.#queues.set(key, queue);
+    }
+  }
+
+  #awaitProgress() {
+    this.#extendDeadline();
+    const leftMs = this.#waitsUntil - performance.now();
+    if (leftMs > 0) return void this.#alarm.set(leftMs, () => this.#awaitProgress());
+    this.#leave();
+    this.#decided.fire();
+  }
+
+  #extendDeadline() {
+    for (const { progressMs } of this.#queues.values()) {
+      if (progressMs <= this.#countedMs) continue;
+      this.deadline += progressMs - this.#countedMs;
+      this.#countedMs = progressMs;
+    }
+  }
+
+  #begin() {
+    this.#extendDeadline();
+    this.#alarm.set(TURN_MS, () => this.#leave());
+    this.#decided.fire();
+  }
+
+  #leave() {
+    this.#alarm.clear();
+    for (const [key, { turns }] of this.#queues) {
+      const [first, next] = turns;
+      turns.delete(this);
+      if (!turns.size) this.#line.queues.delete(key);
+      else if (first === this && !--next.#behind) next.#begin();
+    }
+    this.#queues.clear();
+  }
+}

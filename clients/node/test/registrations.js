@@ -1,0 +1,84 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { call, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
+import { startScript } from "./script.js";
+
+/** No session of these tests ends by itself. */
+const ttlMs = 3_600_000;
+
+/** Returns the values that a key has had since a revision, with a dash for a deletion. */
+async function history(fromRevision) {
+  await synod.put("end", "");
+  const values = [];
+  for await (const { key, entry } of synod.changes("", { fromRevision })) {
+    if (key === "end") return values.join(" ");
+    values.push(entry?.data ?? "-");
+  }
+}
+
+test("a registration changes its value without a gap, and the last value wins", async () => {
+  const start = await synod.put("k", "start");
+  const registration = await synod.register("k", "a");
+  let isDone = false;
+  const changed = Promise.all(["b", "c"].map((value) => registration.set(value))).finally(() => (isDone = true));
+  while (!isDone) assert.ok(await new Promise((resolve) => setImmediate(() => resolve(registration.isRegistered))));
+  await changed;
+  await registration[Symbol.asyncDispose]();
+  assert.equal(registration.isRegistered, false);
+  await assert.rejects(registration.set("d"), { code: "CLIENT_CLOSED" });
+  assert.equal(await history(start), "start a c -");
+  assert.deepEqual(logged, []);
+});
+
+test("a session that was given up is closed only when its keys are bound in the next one", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client({ ttlMs });
+  const start = await synod.put("k", "start");
+  const registration = await client.register("k", "a");
+  const hold = await client.lock("lock");
+  proxy.down = true;
+  proxy.cut();
+  await until(() => !registration.isRegistered);
+  await hold.release();
+  const changed = registration.set("b");
+  proxy.down = false;
+  await changed;
+  await synod.lock("lock", { waitMs: PATIENCE_MS });
+  assert.equal(await history(start), "start a a b");
+  await client.close();
+  assert.equal(await synod.get("k"), undefined);
+});
+
+test("a registration returns after its session has ended", async () => {
+  const registration = await synod.register("k", "a");
+  await synod.lead("e");
+  const { sessionId } = (await call("ElectionService/GetLeader", { name: "e" })).leader.claimant;
+  await call("SessionService/CloseSession", { sessionId, force: true });
+  await until(async () => (await synod.get("k")) && registration.isRegistered);
+  await synod.close();
+});
+
+test("a key that is deleted before its grant counts as stored, and a refusal is tried again", async (t) => {
+  const { client, hold, grant, end } = await startScript(t, { opened: { boundKeys: true } });
+  const registered = client.register("k", "a");
+  end(await hold(), "DELETED", "FAILED_PRECONDITION");
+  const registration = await registered;
+  for (let i = 0; i < 2; i++) end(await hold(), "PERMISSION_DENIED", "PERMISSION_DENIED");
+  grant(await hold());
+  await until(() => registration.isRegistered);
+  assert.equal(logged.filter((line) => line.includes("keeps trying")).length, 1);
+  await client.close();
+});
+
+test("a registration that has failed or is closed leaves nothing behind", async () => {
+  await assert.rejects(sidecar.client({ namespace }).register("a b", ""), { code: "NAME_INVALID" });
+  const program = `import { Client } from "@synod/client";
+    const synod = new Client();
+    await synod.register("a b", "").catch(() => {});
+    const [registration, cache] = [await synod.register("k", "a"), await synod.cache()];
+    registration.set("b").catch(() => {});
+    await new Promise(setImmediate);
+    await Promise.all([registration.close(), cache.close()]);
+    console.log(await synod.get("k"));`;
+  assert.equal(await run("module", program), "undefined\n");
+});

@@ -1,0 +1,89 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { call, namespace, sidecar, startProxy, synod, until } from "./fixture.js";
+
+const increment = (data) => `${Number(data ?? 0) + 1}`;
+const read = async (key) => (await synod.get(key))?.data.toString();
+
+test("all reads of an attempt have one revision, also after a compaction", async () => {
+  const write = (value) => synod.commit({ then: [{ put: "a", value }, { put: "b", value }] });
+  await write("1");
+  const seen = [];
+  await synod.transact(async (tx) => {
+    const a = await tx.get("a");
+    if (seen.length < 2) {
+      const { revision } = await write(increment(a));
+      if (seen.length) await call("ValueService/CompactHistory", { keepFromRevision: `${revision}` });
+    }
+    seen.push(`${a} ${await tx.get("b").catch((error) => error.code)}`);
+    tx.put("c", a);
+  });
+  assert.deepEqual(seen, ["1 1", "2 REVISION_COMPACTED", "3 3"]);
+  assert.equal(await read("c"), "3");
+});
+
+test("a transaction stores nothing after a failure, even an ignored one, or a forgotten await", async () => {
+  let escaped;
+  for (const [work, expected] of [
+    [() => Promise.reject(new RangeError()), RangeError],
+    [(tx) => tx.get("a b").catch(() => {}), { code: "NAME_INVALID" }],
+    [(tx) => assert.throws(() => tx.put("b", 1)), { code: "ARGUMENT_INVALID" }],
+    [(tx) => void tx.get("a b"), /Await each/],
+    [() => synod.put("other", "", { ifRevision: 1n }), { code: "REVISION_MISMATCH" }],
+  ]) {
+    let attempts = 0;
+    await assert.rejects(synod.transact((tx) => (attempts++, (escaped = tx).put("a", "1"), work(tx))), expected);
+    assert.equal(attempts, 1);
+  }
+  assert.throws(() => escaped.delete("a"), /had ended/);
+  await assert.rejects(escaped.get("a"), /had ended/);
+  assert.deepEqual(await synod.keys(), []);
+});
+
+test("a transaction without an answer is not repeated", async (t) => {
+  const proxy = await startProxy(t);
+  const work = t.mock.fn((tx) => tx.put("a", "1"));
+  proxy.onRequest = proxy.cut;
+  await assert.rejects(proxy.client().transact(work), { maybeApplied: true });
+  assert.equal(work.mock.callCount(), 1);
+});
+
+test("updates and transactions of one key take turns in the order of their calls", async () => {
+  const order = new Set();
+  await Promise.all([
+    ...Array.from({ length: 20 }, (_, i) => synod.update("a", (data) => (order.add(i), increment(data)))),
+    ...Array.from({ length: 20 }, (_, i) => synod.transact(async (tx) => {
+      for (const key of i % 2 ? ["a", "b"] : ["b", "a"]) tx.put(key, increment(await tx.get(key)));
+    })),
+  ]);
+  assert.deepEqual([...order], [...Array(20).keys()]);
+  assert.deepEqual([await read("a"), await read("b")], ["40", "20"]);
+});
+
+test("a function that waits for another update of its key does not block it", async () => {
+  let inner;
+  await synod.update("a", async (data) => (await (inner ??= synod.update("a", increment)), increment(data)));
+  assert.equal(await read("a"), "2");
+});
+
+test("the wait behind updates that succeed does not count against the timeout", async (t) => {
+  const client = sidecar.client({ namespace, timeoutMs: 600_000 });
+  const now = performance.now.bind(performance);
+  let aheadMs = 0;
+  t.mock.method(performance, "now", () => now() + aheadMs);
+  const slowly = (data) => ((aheadMs += 100_000), increment(data));
+  await Promise.all(Array.from({ length: 8 }, () => client.update("a", slowly)));
+  assert.equal(await read("a"), "8");
+});
+
+test("in an outage, updates fail without waiting for their turn", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client({ timeoutMs: 300 });
+  await until(() => client.keys().catch(() => false));
+  proxy.down = true;
+  // One after the other, they would need five minutes.
+  let failed = 0;
+  const failures = Array.from({ length: 1000 }, () => client.update("a", increment).catch((error) => (failed++, error)));
+  await until(() => failed === 1000);
+  for (const error of await Promise.all(failures)) assert.ok(error.unavailable && !error.maybeApplied, error.message);
+});
