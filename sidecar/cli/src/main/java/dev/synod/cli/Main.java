@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.failure.Failure;
 import dev.synod.admin.output.Output;
+import dev.synod.cli.child.Children;
 import dev.synod.cli.cluster.WaitCommand;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Version;
@@ -54,6 +55,7 @@ public final class Main {
                     .formatted(System.getProperty("sun.jnu.encoding")));
             System.exit(ExitStatus.USAGE.status());
         }
+        Children.allowAdoption();
         System.exit(line.execute(words));
     }
 

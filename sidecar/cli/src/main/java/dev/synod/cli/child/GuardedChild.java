@@ -131,6 +131,7 @@ public final class GuardedChild {
             throw e;
         } finally {
             runs(null);
+            family.close();
             exit.finished(family, !isStopped());
         }
         if (isStopped() && exit.isAsked()) {
@@ -166,10 +167,16 @@ public final class GuardedChild {
                 notices.accept("""
                         the command has ended; waiting for what it started: %s; synodctl does not wait for \
                         daemons that are started with env -u %s"""
-                        .formatted(names(others), ProcessFamily.MARK));
+                        .formatted(names(others), Mark.VARIABLE));
             }
             Thread.sleep(POLL_MILLIS);
             others = family.running();
+        }
+        if (!family.possibleDaemons().isEmpty()) {
+            notices.accept("""
+                    the command has ended, and these processes continue unguarded: %s; they hide their \
+                    environment, so they may be daemons; to guard a server, run it in the foreground"""
+                    .formatted(names(family.possibleDaemons())));
         }
     }
 

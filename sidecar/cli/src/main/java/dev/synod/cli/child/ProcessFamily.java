@@ -2,7 +2,6 @@ package dev.synod.cli.child;
 
 import dev.synod.admin.failure.CommandException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,24 +13,23 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * A command and all processes that it started, at any depth. On Linux, a process whose parent has ended is
- * found by an environment variable that it inherited, even if it has its own session. On other systems, a
- * process is found only while its parents run.
+ * found by the {@link Mark} that it inherited, even if it has its own session. On other systems, a process is
+ * found only while its parents run.
  *
- * <p>A process without this variable whose parent has ended is not part of the family. Daemons can be started
- * this way. Thread-safe.
+ * <p>A process without the mark whose parent has ended is not part of the family. Daemons can be started this
+ * way. A process with a hidden mark may be such a daemon, which would never end. It is stopped with the
+ * family, but is not waited for if the command has ended by itself. Thread-safe.
  */
-public final class ProcessFamily {
-    /** The environment variable that marks all processes of a command. */
-    static final String MARK = "SYNOD_COMMAND_ID";
-
-    private static final Path PROCESSES = Path.of("/proc");
+public final class ProcessFamily implements AutoCloseable {
+    /** A greater exit status means that a signal has ended the command, or the last program of a script. */
+    private static final int UNSIGNALLED_MAX = 128;
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(5);
 
-    private static final SharedSearch<Map<String, List<ProcessHandle>>> BY_MARK =
+    private static final SharedSearch<Map<Mark, List<ProcessHandle>>> BY_MARK =
             new SharedSearch<>(ProcessFamily::byMark);
     private static final SharedSearch<Map<ProcessHandle, List<ProcessHandle>>> BY_PARENT =
             new SharedSearch<>(ProcessFamily::byParent);
@@ -39,7 +37,9 @@ public final class ProcessFamily {
             new SharedSearch<>(ProcessFamily::isInterrupted);
 
     private final Process command;
-    private final String mark;
+    private final long number;
+    private final Mark shown;
+    private final Mark hidden;
 
     /** The command, and every process that was asked to end, until they have ended. */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
@@ -47,11 +47,17 @@ public final class ProcessFamily {
     /** The processes without a running parent that the last search found. */
     private List<ProcessHandle> orphans = List.of();
 
-    private boolean asked;
+    /** The processes with a hidden mark that the last search found. */
+    private List<ProcessHandle> possibleDaemons = List.of();
 
-    private ProcessFamily(Process command, String mark) {
+    private boolean asked;
+    private boolean isStopped;
+
+    private ProcessFamily(Process command, long number) {
         this.command = command;
-        this.mark = mark;
+        this.number = number;
+        shown = new Mark(Long.toString(number), false);
+        hidden = new Mark(Long.toString(number), true);
         known.add(command.toHandle());
     }
 
@@ -63,13 +69,25 @@ public final class ProcessFamily {
      * @throws CommandException if the program does not exist or cannot be run
      */
     public static ProcessFamily start(List<String> command, Map<String, String> variables) {
-        String mark = Watchdog.MARK_PREFIX + UUID.randomUUID();
+        long number = Mark.newNumber();
         Map<String, String> all = new HashMap<>(variables);
-        all.put(MARK, mark);
-        Watchdog.start();
-        Process started = UserCommand.start(command, all);
+        all.put(Mark.VARIABLE, Long.toString(number));
+        Watchdog.watch(number);
+        Process started;
+        try {
+            started = Kernel.withLimitOfFileLocks(number, () -> UserCommand.start(command, all));
+        } catch (RuntimeException e) {
+            Watchdog.forget(number);
+            throw e;
+        }
         Watchdog.watch(started);
-        return new ProcessFamily(started, mark);
+        return new ProcessFamily(started, number);
+    }
+
+    /** Lets the processes that remain outlive this one. */
+    @Override
+    public void close() {
+        Watchdog.forget(number);
     }
 
     /** The command itself. */
@@ -144,54 +162,53 @@ public final class ProcessFamily {
 
     private void endAfterInterrupt() {
         find();
-        String group = foreground(ProcessHandle.current());
-        known.stream().filter(
-                each -> group.isEmpty() || !group.equals(foreground(each)) || ignoresInterrupts(each))
-                .forEach(ProcessHandle::destroy);
+        String group = ProcessFiles.foreground(ProcessHandle.current());
+        known.stream().filter(each -> group.isEmpty() || !group.equals(ProcessFiles.foreground(each))
+                || ProcessFiles.ignoresInterrupts(each)).forEach(ProcessHandle::destroy);
     }
 
     private void find() {
+        isStopped = true;
         known.addAll(orphans);
         known.addAll(marked());
         known.addAll(below(known));
     }
 
-    /** The process group if it is in the foreground of a terminal, where a Ctrl-C reaches it; else empty. */
-    private static String foreground(ProcessHandle process) {
-        String[] fields = afterName(process).split(" ", 7); // state parent group session terminal foreground
-        return fields.length == 7 && fields[2].equals(fields[5]) ? fields[2] : "";
-    }
-
-    /** Whether a process ignores INT, as background processes of a shell do. */
-    private static boolean ignoresInterrupts(ProcessHandle process) {
-        return file(process, "status").lines().filter(line -> line.startsWith("SigIgn:"))
-                .anyMatch(line -> (Long.parseUnsignedLong(line.substring(7).strip(), 16) & 1 << 1) != 0);
-    }
-
     /** Searches twice, because a process may start another one during the first search. */
     private void kill() {
+        isStopped = true;
         known.addAll(orphans);
         known.addAll(below(known));
         known.forEach(ProcessHandle::destroyForcibly); // this finds most processes, and quickly
         known.addAll(marked());
         known.addAll(below(known));
         known.forEach(ProcessHandle::destroyForcibly);
-        known.removeIf(each -> !isRunning(each));
+        known.removeIf(each -> !ProcessFiles.isRunning(each));
     }
 
     /** Some of the processes that still run; empty if all have ended. */
     public synchronized List<ProcessHandle> running() {
-        known.removeIf(each -> !isRunning(each));
+        known.removeIf(each -> !ProcessFiles.isRunning(each));
         if (!known.isEmpty()) {
             return List.copyOf(known);
         }
-        orphans = orphans.stream().filter(each -> markOf(each).equals(mark)).toList();
+        orphans = orphans.stream().filter(each -> Mark.of(each).filter(this::counts).isPresent()).toList();
         // A process that starts another one and ends may be missed while the list is read, but not twice in a
         // row.
         for (int i = 0; i < 2 && orphans.isEmpty(); i++) {
             orphans = marked();
         }
         return orphans;
+    }
+
+    /** The processes that remain, but may be daemons. Call it when {@link #running} has found none. */
+    synchronized List<ProcessHandle> possibleDaemons() {
+        return possibleDaemons;
+    }
+
+    private boolean counts(Mark mark) {
+        return mark.equals(shown) || mark.equals(hidden)
+                && (isStopped || command.isAlive() || command.exitValue() > UNSIGNALLED_MAX);
     }
 
     /** The processes and all their descendants. */
@@ -215,63 +232,26 @@ public final class ProcessFamily {
     }
 
     private List<ProcessHandle> marked() {
-        return BY_MARK.result().getOrDefault(mark, List.of());
+        Map<Mark, List<ProcessHandle>> all = BY_MARK.result();
+        possibleDaemons = all.getOrDefault(hidden, List.of());
+        return Stream.of(shown, hidden).filter(this::counts)
+                .flatMap(mark -> all.getOrDefault(mark, List.of()).stream()).toList();
     }
 
-    private static Map<String, List<ProcessHandle>> byMark() {
-        Map<String, List<ProcessHandle>> found = new HashMap<>();
-        if (!Files.isDirectory(PROCESSES)) {
+    private static Map<Mark, List<ProcessHandle>> byMark() {
+        Map<Mark, List<ProcessHandle>> found = new HashMap<>();
+        if (!Files.isDirectory(ProcessFiles.FOLDER)) {
             return found;
         }
-        try (DirectoryStream<Path> processes = Files.newDirectoryStream(PROCESSES, "[0-9]*")) {
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(ProcessFiles.FOLDER, "[0-9]*")) {
             for (Path each : processes) {
-                ProcessHandle.of(Long.parseLong(each.getFileName().toString())).ifPresent(
-                        process -> found.computeIfAbsent(markOf(process), _ -> new ArrayList<>())
-                                .add(process));
+                ProcessHandle.of(Long.parseLong(each.getFileName().toString()))
+                        .ifPresent(process -> Mark.of(process).ifPresent(
+                                mark -> found.computeIfAbsent(mark, _ -> new ArrayList<>()).add(process)));
             }
         } catch (IOException e) {
             return found; // descendants of running processes are found without it
         }
         return found;
-    }
-
-    /** Empty for a process without the variable. A process that has ended has no environment. */
-    private static String markOf(ProcessHandle process) {
-        String variables = '\0' + (process.isAlive() ? file(process, "environ") : "") + '\0';
-        String before = '\0' + MARK + '=';
-        int at = variables.indexOf(before);
-        return at < 0 ? "" : variables.substring(at + before.length(), variables.indexOf('\0', at + 1));
-    }
-
-    /** Whether a process runs. A zombie, whose parent has not yet asked for its exit status, does not. */
-    static boolean isRunning(ProcessHandle process) {
-        if (!process.isAlive()) {
-            return false;
-        }
-        String state = afterName(process);
-        return state.isEmpty() || "ZX".indexOf(state.charAt(0)) < 0;
-    }
-
-    /** The fields of {@code /proc/PID/stat} from the state on; empty if they cannot be read. */
-    private static String afterName(ProcessHandle process) {
-        // The fields follow the name of the program in parentheses, and the name may contain parentheses.
-        String stat = file(process, "stat");
-        int name = stat.lastIndexOf(") ");
-        return name < 0 ? "" : stat.substring(name + 2);
-    }
-
-    /**
-     * A file of the process in {@code /proc}; empty if the process has ended or belongs to another user, or
-     * if this is not Linux.
-     */
-    private static String file(ProcessHandle process, String name) {
-        try {
-            Path file = PROCESSES.resolve(Long.toString(process.pid())).resolve(name);
-            return Files.isReadable(file)
-                    ? new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1)
-                    : "";
-        } catch (IOException e) {
-            return "";
-        }
     }
 }

@@ -50,6 +50,7 @@ public final class ReleaseOnExit implements AutoCloseable {
         this.finishWithin = finishWithin;
         this.handsOver = handsOver;
         Runtime.getRuntime().addShutdownHook(hook);
+        Children.adopt();
     }
 
     /**
@@ -179,6 +180,15 @@ public final class ReleaseOnExit implements AutoCloseable {
 
     @Override
     public void close() {
+        boolean isInterrupted = Thread.interrupted(); // by the hook, which now waits for this method
+        try {
+            Children.awaitEnding();
+        } catch (InterruptedException e) {
+            isInterrupted = true;
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
         closed.countDown();
         try {
             Runtime.getRuntime().removeShutdownHook(hook);

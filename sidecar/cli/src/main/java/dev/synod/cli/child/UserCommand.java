@@ -54,7 +54,7 @@ public final class UserCommand {
 
     static Process start(ProcessBuilder builder) {
         try {
-            return builder.start();
+            return Children.start(builder);
         } catch (IOException e) {
             throw new CommandException(ExitStatus.USAGE, "the command cannot be run: " + e.getMessage(), e);
         }

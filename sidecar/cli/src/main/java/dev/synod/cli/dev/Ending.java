@@ -41,6 +41,7 @@ final class Ending {
         if (begun) {
             new CountDownLatch(1).await(); // the JVM ends after the shutdown hook
         }
+        running.close();
         return status;
     }
 
@@ -59,7 +60,9 @@ final class Ending {
         if (members != null && !members.isClosed()) {
             console.say("stopping: the leader hands over, and the members stop");
         }
-        end(application);
+        try (ProcessFamily running = application) {
+            end(running);
+        }
         Supervised forwarding = agent;
         if (forwarding != null) {
             forwarding.stop();

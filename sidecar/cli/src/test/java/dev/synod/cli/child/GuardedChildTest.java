@@ -31,6 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GuardedChildTest {
     private static final Duration TTL = Duration.ofSeconds(3);
     private static final String NO_ORPHANS = "only Linux finds a process whose parent has ended";
+    /** Writes its process id, after it has overwritten its environment with a title, as nginx does. */
+    static final String TITLED = """
+            perl -e '$0 = "worker"; open F, ">pid"; print F $$; close F; open F, ">up"; sleep 600'""";
 
     @TempDir private Path folder = Path.of("");
 
@@ -207,8 +210,37 @@ final class GuardedChildTest {
                 + " exec sleep 600' &", GuardedChildTest::forEver)).hasValue(0);
         await().atMost(Duration.ofMinutes(1)).until(there("up")::getAsBoolean);
         ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
-        assertThat(ProcessFamily.isRunning(daemon)).isTrue();
+        assertThat(ProcessFiles.isRunning(daemon)).isTrue();
         daemon.destroyForcibly();
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
+    void aWorkerWithATitleAndWithoutAParentIsStoppedWithTheGuarantee() throws Exception {
+        assertThat(run("(setsid " + TITLED + " &); sleep 600", new Ending(there("up"), true))).isEmpty();
+        assertEnded("pid");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
+    void aWorkerWithATitleIsWaitedForIfItsCommandWasKilled() throws Exception {
+        OptionalInt status = run(TITLED + " & until [ -e up ]; do sleep 0.02; done; kill -KILL $$",
+                new Ending(() -> !notices.isEmpty(), true));
+        assertThat(status).isEmpty();
+        assertThat(notices).singleElement().asString().contains("waiting for", "process " + pid("pid"));
+        assertEnded("pid");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
+    void aDaemonWithATitleIsNamedButNotWaitedFor() throws Exception {
+        assertThat(run("env -u SYNOD_COMMAND_ID " + TITLED + " & until [ -e up ]; do sleep 0.02; done",
+                GuardedChildTest::forEver)).hasValue(0);
+        ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
+        boolean runs = ProcessFiles.isRunning(daemon);
+        daemon.destroyForcibly();
+        assertThat(runs).isTrue();
+        assertThat(notices).singleElement().asString().contains("unguarded: process " + daemon.pid());
     }
 
     private long pid(String file) throws IOException {
@@ -216,7 +248,7 @@ final class GuardedChildTest {
     }
 
     private void assertEnded(String file) throws IOException {
-        assertThat(ProcessHandle.of(pid(file)).filter(ProcessFamily::isRunning)).isEmpty();
+        assertThat(ProcessHandle.of(pid(file)).filter(ProcessFiles::isRunning)).isEmpty();
     }
 
     /** A child, its guarantee, and a clock that only the test changes. */
