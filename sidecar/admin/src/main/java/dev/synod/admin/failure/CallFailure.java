@@ -37,10 +37,8 @@ public record CallFailure(ExitStatus status, String message) {
             return ofTransport(code, text == null ? code.name() : text);
         }
         String message = (text == null ? code.name() : text) + " (" + reason + ")";
-        if (info.getMetadataOrDefault("maybe_applied", "false").equals("true")) {
-            message += MAYBE;
-        }
-        return new CallFailure(status(reason, code), message);
+        return answered(status(reason, code), message,
+                info.getMetadataOrDefault("maybe_applied", "false").equals("true"));
     }
 
     /** Describes an exception of the client. */
@@ -48,11 +46,16 @@ public record CallFailure(ExitStatus status, String message) {
         String reason = failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED
                 ? ""
                 : failure.reason().name().substring(PREFIX.length());
-        String text = String.valueOf(failure.getMessage());
-        if (failure.maybeApplied()) {
-            text += MAYBE;
-        }
-        return new CallFailure(status(reason, failure.status()), text);
+        return answered(status(reason, failure.status()), String.valueOf(failure.getMessage()),
+                failure.maybeApplied());
+    }
+
+    /** The status of a refusal means that nothing has changed, which is unknown after a lost attempt. */
+    private static CallFailure answered(ExitStatus status, String message, boolean maybeApplied) {
+        boolean isRefusal =
+                status == ExitStatus.NO || status == ExitStatus.USAGE || status == ExitStatus.DENIED;
+        return new CallFailure(maybeApplied && isRefusal ? ExitStatus.UNAVAILABLE : status,
+                maybeApplied ? message + MAYBE : message);
     }
 
     /** Whether the failure is the answer of a sidecar, and not an error of the transport. */

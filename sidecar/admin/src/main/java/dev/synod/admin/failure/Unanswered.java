@@ -12,6 +12,7 @@ import io.grpc.Status;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Replaces the message of the transport for a call without an answer: the new message names the address and
@@ -64,6 +65,8 @@ public record Unanswered(String receiver, String advice, String patience) implem
         }
         String text = switch (status.getCode()) {
             case UNAVAILABLE -> silent(why(status));
+            case CANCELLED, INTERNAL, UNKNOWN -> "the call to %s has failed (%s)".formatted(receiver,
+                    Objects.requireNonNullElse(status.getDescription(), status.getCode().name()));
             case DEADLINE_EXCEEDED -> late();
             case UNIMPLEMENTED -> foreign();
             default -> null;
