@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Programs, scripts and files that were written for a release work with this build. */
 final class ReleasedOfferTest {
     private static final String MISSED =
-            "this breaks users; keep the old form, or see docs/internals/storage.md#what-earlier-releases-wrote";
+            "keep the old form for users, or see docs/internals/storage.md#what-earlier-releases-wrote";
     private static final Path TREE = Repository.root();
 
     private static Offer released(String file) throws IOException {
