@@ -20,7 +20,6 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.logging.LogManager;
@@ -133,7 +132,7 @@ public final class Main {
     }
 
     private static int run(ParseResult parsed) {
-        refuseSwallowedCommand(parsed);
+        Slips.check(parsed);
         CommandLine line = parsed.commandSpec().commandLine();
         try {
             int status = new CommandLine.RunLast().execute(parsed);
@@ -142,31 +141,6 @@ public final class Main {
         } catch (CommandException e) { // the help, the version or the end of the output could not be written
             throw new ExecutionException(line, String.valueOf(e.getMessage()), e);
         }
-    }
-
-    /**
-     * Rejects command lines such as {@code lock show -- ./job.sh}, where a lock has the name of a command.
-     * Otherwise that command would run instead of the job, and exit with 0.
-     */
-    private static void refuseSwallowedCommand(ParseResult parsed) {
-        List<CommandLine> chain = parsed.asCommandLineList();
-        int above = chain.size() - 2;
-        if (above < 0 || !parsed.originalArgs().contains("--") || !runsCommands(chain.get(above))
-                || runsCommands(chain.getLast())) {
-            return;
-        }
-        CommandLine meant = chain.get(above);
-        String name = chain.getLast().getCommandName();
-        String kind = meant.getCommandName().equals("lock") ? "lock" : "election";
-        throw new ParameterException(meant, """
-                %s %s is a command and takes nothing after --; if %s is the name of the %s, write synodctl \
-                %s run %s -- ./job.sh"""
-                .formatted(meant.getCommandSpec().qualifiedName(), name, name, kind, kind, name));
-    }
-
-    private static boolean runsCommands(CommandLine command) {
-        return command.getCommandSpec().positionalParameters().stream()
-                .anyMatch(each -> each.paramLabel().equals("COMMAND"));
     }
 
     private static int misused(ParameterException failure, String[] arguments) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,13 @@ final class UserErrorsTest {
         "kv put a b --bogus                                  ; Unknown option: '--bogus' | kv put --help",
         "kv put                                              ; 'KEY', 'VALUE' | kv put --help",
         "bogus                                               ; Unknown command: 'bogus' | synodctl --help",
+        "kv put a b --if-revision ''                         ; --if-revision | '' is not a long",
+        "kv put a b --if-revision 1 --if-revision 2          ; --if-revision | only once",
+        "kv put a b --fence ''                               ; --fence is | lock:NAME:TOKEN",
+        "kv txn --if '' --put a=b                            ; --if is '' | KEY exists",
+        "kv put a -hello                                     ; write -- before such an argument",
+        "lock -n other --wait 1s break a --reason x          ; --namespace has no effect before | break",
+        "lock a break b --reason x                           ; 'a' has no effect before | break",
         "kv get a b                                          ; Unexpected argument: 'b' | kv get --help",
         "--endpoint x status                                 ; --endpoint x is for | --admin HOST:PORT",
         "session close abc                                   ; 'abc' is not a long",
@@ -187,6 +195,41 @@ final class UserErrorsTest {
     void aLockWithTheNameOfACommandWorksWithTheDashesFirst(String line) {
         Run run = run(line);
         assertThat(run.status()).as(run.err()).isEqualTo(7);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
+        "kv put warned b --namespace '' --endpoint {here}    ; 0 ; --namespace is empty",
+        "kv txn --else-put a=b --endpoint {here}             ; 0 ; there is no --if",
+        "lock break nope --token 0 --reason x --endpoint {here} ; 1 ; --token is 0",
+        "election transfer nope --to x --token 0 --endpoint {here} ; 1 ; --token is 0",
+        "job prune --idle 9d --dry-run= --endpoint {here}    ; 0 ; --dry-run has an empty value",
+        "job prune '' --idle 9d --endpoint {here}            ; 0 ; the prefix is empty",
+        "lock --shared show nope --endpoint {here}           ; 1 ; --shared has no effect",
+        "lock run --endpoint {here} -- true                  ; 0 ; the name is missing before --, so 'run'",
+        "election run --id x --endpoint {here} -- env true   ; 0 ; the name is missing before --, so 'env'",
+    })
+    void aSlipThatAScriptMayMeanWorksWithAWarning(String line, int status, String warning) {
+        Run run = run(line);
+        assertThat(run.status()).as(run.err()).isEqualTo(status);
+        assertThat(run.err()).startsWith("synodctl: warning: " + warning);
+    }
+
+    @Test
+    void anErrorOfTheOutputSaysThatTheWriteHasHappened() {
+        assertSaid(Run.to(Run.failing("No space left on device"), words("kv put full b --endpoint {here}")),
+                74, "No space left | has carried out the request");
+        assertThat(run("kv get full --endpoint {here}").out()).isEqualTo("b");
+    }
+
+    @Test
+    void aTransactionWarnsOfAValueThatItLeavesOut() {
+        for (String key : List.of("large/a", "large/b", "large/c")) {
+            assertThat(run("kv put " + key + " " + "v".repeat(600_000) + " --endpoint {here}").status())
+                    .isZero();
+        }
+        assertThat(run("kv txn --get large/a --get large/b --get large/c --endpoint {here}").err())
+                .contains("a value exists but is left out");
     }
 
     @ParameterizedTest(name = "{0} bytes")

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.Candidate;
@@ -61,7 +62,7 @@ final class ElectionResign implements Callable<Integer> {
                     .setNamespace(options.namespace()).setName(name).setSessionId(who.getSessionId())
                     .setCandidateId(who.getOwnerId()).setForce(true).build()).getResigned();
             String did = resigned ? " was removed from " : " had already left ";
-            output.print(new Tree().with("resigned", resigned).with("candidate", who.getOwnerId()),
+            Receipt.print(output, new Tree().with("resigned", resigned).with("candidate", who.getOwnerId()),
                     () -> output.line(who.getOwnerId()) + did + name + "\n");
             return (resigned ? ExitStatus.OK : ExitStatus.NO).status();
         }

@@ -3,6 +3,7 @@ package dev.synod.cli.election;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
@@ -49,8 +50,9 @@ final class ElectionTransfer implements Callable<Integer> {
                     sidecar.elections().transferLeadership(TransferLeadershipRequest.newBuilder()
                             .setNamespace(options.namespace()).setName(name).setFencingToken(token)
                             .setTargetCandidateId(target).build());
-            output.print(new Tree().with("leader", target).with("fencingToken", response.getFencingToken())
-                    .with("revision", response.getRevision()),
+            Receipt.print(output,
+                    new Tree().with("leader", target).with("fencingToken", response.getFencingToken())
+                            .with("revision", response.getRevision()),
                     () -> target + " leads " + name + ", token " + response.getFencingToken() + "\n");
             return ExitStatus.OK.status();
         }

@@ -42,8 +42,7 @@ final class ElectionWatch extends WatchCommand<ObserveElectionRequest, ObserveEl
         if (response.hasState()) {
             Election election = response.getState();
             String leads = election.hasLeader() ? words(election.getLeader()) : "no leader";
-            print(revision,
-                    ElectionViews.tree(election.toBuilder().setName(name).build()).with("event", "state"),
+            printState(revision, ElectionViews.tree(election.toBuilder().setName(name).build()),
                     leads + ", " + election.getCandidatesCount() + " waiting");
         }
         for (ElectionEvent event : response.getEventsList()) {

@@ -8,6 +8,7 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.command.Times;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -82,7 +83,7 @@ abstract class JobControl implements Callable<Integer> {
         }
         Tree tree =
                 new Tree().with("changed", response.getChanged()).with("revision", response.getRevision());
-        output.print(action == JobAction.JOB_ACTION_TRIGGER
+        Receipt.print(output, action == JobAction.JOB_ACTION_TRIGGER
                 ? tree.with("triggerId", response.getTriggerId())
                 : tree, () -> (response.getChanged() ? changed : unchanged).apply("the job " + name) + "\n");
         return response.getChanged();
@@ -156,14 +157,24 @@ abstract class JobControl implements Callable<Integer> {
             }
             JobRun run;
             try (SidecarConnection sidecar = options.open()) {
-                run = awaitEnd(sidecar,
-                        earlier != null
-                                ? earlier
-                                : send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId());
+                run = earlier != null ? awaitEnd(sidecar, earlier) : triggerAndAwaitEnd(sidecar);
             }
-            output.print(JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
+            Receipt.print(output, JobViews.tree(run), () -> JobViews.sentence(name, run) + "\n");
             return (run.getOutcome() == JobOutcome.JOB_OUTCOME_SUCCEEDED ? ExitStatus.OK : ExitStatus.NO)
                     .status();
+        }
+
+        private JobRun triggerAndAwaitEnd(SidecarConnection sidecar) throws InterruptedException {
+            long id = send(sidecar, JobAction.JOB_ACTION_TRIGGER).getTriggerId();
+            try {
+                return awaitEnd(sidecar, id);
+            } catch (StatusRuntimeException e) {
+                CallFailure failure = CallFailure.of(e);
+                throw new CommandException(failure.status(),
+                        "the trigger is stored, but its run cannot be read: %s; continue with --wait-for %s"
+                                .formatted(failure.message(), id),
+                        e);
+            }
         }
 
         /** Sets the planned time, and returns it for people. */

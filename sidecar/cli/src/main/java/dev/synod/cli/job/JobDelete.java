@@ -3,6 +3,7 @@ package dev.synod.cli.job;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.DeleteJobRequest;
@@ -43,7 +44,7 @@ final class JobDelete implements Callable<Integer> {
             response = sidecar.jobs().deleteJob(
                     DeleteJobRequest.newBuilder().setNamespace(options.namespace()).setName(name).build());
         }
-        output.print(
+        Receipt.print(output,
                 new Tree().with("deleted", response.getDeleted()).with("revision", response.getRevision()),
                 () -> (response.getDeleted() ? "deleted the job " : "there is no job ") + name + "\n");
         return (response.getDeleted() ? ExitStatus.OK : ExitStatus.NO).status();

@@ -6,6 +6,7 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -69,6 +70,9 @@ final class JobPrune implements Callable<Integer> {
         if (isEverywhere && !options.givenNamespace().isEmpty()) {
             throw new CommandException(ExitStatus.USAGE, "use either --namespace or --all-namespaces");
         }
+        if (prefix.isEmpty() && spec.commandLine().getParseResult().hasMatchedPositional(0)) {
+            Notices.of(spec).accept("warning: the prefix is empty, so all jobs are examined");
+        }
         try (SidecarConnection sidecar = options.open()) {
             prune(sidecar);
         } catch (StatusRuntimeException e) {
@@ -118,7 +122,7 @@ final class JobPrune implements Callable<Integer> {
             trees.add(new Tree().with("namespace", job.getNamespace()).with("name", job.getName())
                     .with("due", due).fields());
         }
-        output.print(new Tree().with("jobs", trees).with("kept", kept).with("dryRun", isDryRun),
+        Receipt.print(output, new Tree().with("jobs", trees).with("kept", kept).with("dryRun", isDryRun),
                 table::toString);
     }
 }

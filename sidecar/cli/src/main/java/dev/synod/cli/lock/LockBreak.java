@@ -3,6 +3,7 @@ package dev.synod.cli.lock;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.BreakLockRequest;
@@ -50,7 +51,7 @@ final class LockBreak implements Callable<Integer> {
             long revision = sidecar.locks().breakLock(BreakLockRequest.newBuilder()
                     .setNamespace(options.namespace()).setName(name).setFencingToken(token)
                     .setReason(reason).build()).getRevision();
-            output.print(new Tree().with("broken", name).with("revision", revision),
+            Receipt.print(output, new Tree().with("broken", name).with("revision", revision),
                     () -> name + " was released at revision " + revision + "\n");
             return ExitStatus.OK.status();
         }

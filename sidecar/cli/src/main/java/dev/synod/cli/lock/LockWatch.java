@@ -44,7 +44,7 @@ final class LockWatch extends WatchCommand<WatchLockRequest, WatchLockResponse> 
             Lock lock = response.getState();
             String holders = lock.getHoldersList().stream().map(LockWatch::words)
                     .collect(Collectors.joining("; "));
-            print(revision, LockViews.tree(lock.toBuilder().setName(name).build()).with("event", "state"),
+            printState(revision, LockViews.tree(lock.toBuilder().setName(name).build()),
                     (holders.isEmpty() ? "free" : holders) + ", " + lock.getQueueCount()
                             + " waiting");
         }

@@ -7,6 +7,7 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.FormerForms;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
@@ -116,7 +117,7 @@ public final class SessionCommand implements Runnable {
             try (SidecarConnection sidecar = options.open()) {
                 var response = sidecar.sessions().closeSession(
                         CloseSessionRequest.newBuilder().setSessionId(id).setForce(true).build());
-                output.print(new Tree().with("closed", response.getClosed())
+                Receipt.print(output, new Tree().with("closed", response.getClosed())
                         .with("revision", response.getRevision()),
                         () -> (response.getClosed()
                                 ? "session " + id + " was closed\n"

@@ -8,7 +8,6 @@ import dev.synod.cli.command.Spans;
 import dev.synod.client.Coordination;
 import dev.synod.client.CoordinationException;
 import io.grpc.Status;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,16 +59,7 @@ public final class ClientOptions {
         try (SidecarConnection first = sidecar.open()) { // rejects an invalid endpoint or token file
             first.prepare();
         }
-        Coordination.Builder builder = Coordination.builder()
-                .endpoint(sidecar.endpoint())
-                .namespace(sidecar.namespace())
-                .connectTimeout(sidecar.timeout())
-                .callTimeout(sidecar.timeout())
-                .ttl(ttl);
-        Path tokenFile = sidecar.tokenFile();
-        if (tokenFile != null) {
-            builder.tokenFile(tokenFile);
-        }
+        Coordination.Builder builder = sidecar.client().ttl(ttl);
         if (identity != null) {
             builder.identity(identity);
         }

@@ -39,8 +39,7 @@ final class EventStream<Q, R> implements AutoCloseable {
         this.request = request;
     }
 
-    /** Waits for the next message; null when the sidecar has completed the stream. */
-    @Nullable
+    /** Waits for the next message. */
     R next() throws InterruptedException {
         while (true) {
             try {
@@ -70,13 +69,20 @@ final class EventStream<Q, R> implements AutoCloseable {
         };
     }
 
-    private @Nullable R read() throws InterruptedException {
+    private R read() throws InterruptedException {
         if (call == null) {
             call = ClientCalls.blockingV2ServerStreamingCall(
                     sidecar.channel(), method, CallOptions.DEFAULT, request);
         }
         try {
-            return call.read(SILENCE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            R message = call.read(SILENCE_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            if (message == null) {
+                throw Status.UNAVAILABLE
+                        .withDescription(
+                                "the sidecar at %s has ended the watch".formatted(options.endpoint()))
+                        .asRuntimeException();
+            }
+            return message;
         } catch (StatusException e) {
             throw e.getStatus().asRuntimeException(e.getTrailers());
         } catch (TimeoutException e) {

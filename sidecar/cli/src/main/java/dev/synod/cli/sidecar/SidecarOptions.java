@@ -3,6 +3,7 @@ package dev.synod.cli.sidecar;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.command.Spans;
+import dev.synod.client.Coordination;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,7 @@ public final class SidecarOptions {
     }
 
     /** The file with the token of this client; null for none. */
-    @Nullable
-    Path tokenFile() {
+    private @Nullable Path tokenFile() {
         String named = environment("SYNOD_TOKEN_FILE", "");
         return tokenFile != null || named.isEmpty() ? tokenFile : Path.of(named);
     }
@@ -73,6 +73,14 @@ public final class SidecarOptions {
     /** Like {@link #open}, for a command whose timeout also limits the wait for the agent. */
     public SidecarConnection openAtOnce() {
         return new SidecarConnection(endpoint(), tokenFile(), timeout());
+    }
+
+    /** Prepares a client with all these options. */
+    public Coordination.Builder client() {
+        Coordination.Builder builder = Coordination.builder().endpoint(endpoint()).namespace(namespace())
+                .connectTimeout(timeout()).callTimeout(timeout());
+        Path file = tokenFile();
+        return file == null ? builder : builder.tokenFile(file);
     }
 
     private static String environment(String name, String otherwise) {

@@ -1,6 +1,7 @@
 package dev.synod.cli.sidecar;
 
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.admin.output.Output;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.coordination.v1.Claimant;
@@ -8,7 +9,9 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * A command that prints the state of a lock or an election, and then each event.
@@ -20,6 +23,8 @@ import picocli.CommandLine.Option;
         exitCodeList = {"0:as many events as --count asks for were printed",
             "69:the sidecar or the cluster did not answer at the start, or for --max-outage"})
 public abstract class WatchCommand<Q, R> implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private OutputOption output = new OutputOption();
@@ -48,13 +53,11 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
     @Override
     public final Integer call() throws InterruptedException {
         try (var stream = new EventStream<>(options, outages, method, request(options.namespace()))) {
-            R response = stream.next();
-            while (response != null && !isEnough()) {
-                show(response);
-                response = isEnough() ? null : stream.next();
+            while (!isEnough()) {
+                show(stream.next());
             }
         }
-        return (isEnough() ? ExitStatus.OK : ExitStatus.UNAVAILABLE).status();
+        return ExitStatus.OK.status();
     }
 
     private boolean isEnough() {
@@ -67,6 +70,15 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
             printed++;
             output.printOne(tree.with("revision", revision), () -> revision + "  " + words);
         }
+    }
+
+    /** Prints the whole state. After the first one, it stands for events that the sidecar has not sent. */
+    protected final void printState(long revision, Tree tree, String words) {
+        if (printed > 0) {
+            Output.note(spec, "events up to revision %s may be missing; the whole state follows"
+                    .formatted(revision));
+        }
+        print(revision, tree.with("event", "state"), words);
     }
 
     /** Prints that a client waits. */

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.DeleteRangeRequest;
@@ -79,7 +80,7 @@ final class KvDelete implements Callable<Integer> {
     }
 
     private int print(int count, long revision) {
-        output.print(new Tree().with("deleted", count).with("revision", revision),
+        Receipt.print(output, new Tree().with("deleted", count).with("revision", revision),
                 () -> "deleted " + count + (count == 1 ? " key" : " keys") + ", revision " + revision + "\n");
         return (count > 0 ? ExitStatus.OK : ExitStatus.NO).status();
     }

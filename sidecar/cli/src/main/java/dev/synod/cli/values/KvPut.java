@@ -3,6 +3,7 @@ package dev.synod.cli.values;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.PutValueRequest;
@@ -61,7 +62,7 @@ final class KvPut implements Callable<Integer> {
         }
         try (SidecarConnection sidecar = options.open()) {
             long revision = sidecar.values().putValue(request.build()).getRevision();
-            output.print(new Tree().with("key", key).with("revision", revision),
+            Receipt.print(output, new Tree().with("key", key).with("revision", revision),
                     () -> "revision " + revision + "\n");
             return ExitStatus.OK.status();
         }

@@ -3,6 +3,8 @@ package dev.synod.cli.values;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.Notices;
+import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.CommitRequest;
@@ -14,7 +16,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Runs a transaction. */
 @Command(name = "txn",
@@ -26,16 +30,21 @@ import picocli.CommandLine.Option;
             "",
             """
                     A condition is 'KEY exists', 'KEY missing', or 'KEY FIELD OPERATOR VALUE', where FIELD \
-                    is value, version, mod or create, and OPERATOR is =, !=, < or >.""",
+                    is value, version, mod or create, and OPERATOR is =, !=, < or >. Spaces before VALUE are \
+                    ignored.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:all conditions held",
-            "1:a condition did not hold, and the --else operations were run"},
+            """
+                    1:a condition did not hold, and the --else operations were run; or a --fence did not \
+                    hold, and nothing was run"""},
         footer = {"", "Examples:",
             "  synodctl kv txn --if 'stock version > 3' --put stock=7 --put changed=yes",
             "  synodctl kv txn --if 'leader missing' --put leader=me --else-get leader",
             "  synodctl kv txn --put a=1 --del b --fence lock:orders:1207"})
 final class KvTxn implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private OutputOption output = new OutputOption();
@@ -78,6 +87,9 @@ final class KvTxn implements Callable<Integer> {
         conditions.forEach(text -> request.addCompares(TxnText.compare(text)));
         request.addAllSuccess(TxnText.operations(puts, deletes, gets));
         request.addAllFailure(TxnText.operations(otherPuts, otherDeletes, otherGets));
+        if (conditions.isEmpty() && request.getFailureCount() > 0) {
+            Notices.of(spec).accept("warning: there is no --if, so the --else operations never run");
+        }
         CommitResponse response;
         try (SidecarConnection sidecar = options.open()) {
             response = sidecar.values().commit(request.build());
@@ -89,7 +101,7 @@ final class KvTxn implements Callable<Integer> {
         for (OperationResult result : response.getResultsList()) {
             results.add(tree(result, text).fields());
         }
-        output.print(new Tree().with("succeeded", response.getSucceeded()).with("results", results)
+        Receipt.print(output, new Tree().with("succeeded", response.getSucceeded()).with("results", results)
                 .with("revision", response.getRevision()), text::toString);
         return (response.getSucceeded() ? ExitStatus.OK : ExitStatus.NO).status();
     }
@@ -102,6 +114,11 @@ final class KvTxn implements Callable<Integer> {
                 yield new Tree().with("result", "delete").with("deleted", result.getDeleted().getCount());
             }
             case FOUND -> {
+                if (result.getFound().getMore()) {
+                    Notices.of(spec).accept("""
+                            warning: a value exists but is left out, because the reads of a transaction \
+                            return about 1 MiB together; use synodctl kv get --at-revision""");
+                }
                 List<Object> values = new ArrayList<>();
                 for (KeyValue value : result.getFound().getValuesList()) {
                     values.add(Values.tree(value, false).fields());

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:as many changes as --count asks for were printed",
-            "1:the revision in --from is no longer in the history",
+            "1:the next change is no longer in the history, or the cluster was created again",
             "69:no sidecar answered at the start, or for --max-outage; the message says where to continue"},
         footer = {"", "Examples:",
             "  synodctl kv watch config/ --prefix",
@@ -83,8 +83,7 @@ final class KvWatch implements Callable<Integer> {
                     .setRange(Values.range(key, prefix)).setKeysOnly(true).setPageSize(1).build());
         }
         KeyRange range = prefix ? KeyRange.prefix(key) : KeyRange.key(key);
-        try (Coordination coordination = Coordination.builder().endpoint(options.endpoint())
-                .namespace(options.namespace()).withoutSession().connect();
+        try (Coordination coordination = options.client().withoutSession().connect();
                 Watch watch = coordination.values().watch(range, from, new Listener())) {
             heardAt = System.nanoTime();
             CompletableFuture<Object> over = CompletableFuture.anyOf(enough, watch.ended());

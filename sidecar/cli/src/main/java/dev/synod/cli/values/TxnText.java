@@ -19,6 +19,8 @@ final class TxnText {
     private static final Pattern PRESENCE = Pattern.compile("\\s*(\\S+)\\s+(exists|missing)\\s*");
     private static final Pattern COMPARISON =
             Pattern.compile("\\s*(\\S+)\\s+(value|version|mod|create)\\s*(=|!=|<|>)\\s*(.*)", Pattern.DOTALL);
+    /** The rest of an operator such as {@code ==}, which would be compared as a part of the value. */
+    private static final Pattern OPERATOR_REST = Pattern.compile("[=>]\\s.*", Pattern.DOTALL);
 
     private TxnText() {}
 
@@ -29,7 +31,7 @@ final class TxnText {
                     .setExists(presence.group(2).equals("exists")).build();
         }
         Matcher comparison = COMPARISON.matcher(text);
-        if (!comparison.matches()) {
+        if (!comparison.matches() || OPERATOR_REST.matcher(text.substring(comparison.end(3))).matches()) {
             throw wrong(text);
         }
         Compare.Builder compare = Compare.newBuilder().setKey(comparison.group(1));

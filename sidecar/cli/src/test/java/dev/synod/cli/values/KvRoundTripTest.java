@@ -105,7 +105,8 @@ final class KvRoundTripTest {
             assertThat(ended.status()).as(ended.err()).isZero();
             ended = observed.get(90, TimeUnit.SECONDS);
             assertThat(ended.status()).as(ended.err()).isZero();
-            assertThat(ended.err()).contains("is not current", "is current again").hasLineCount(2);
+            assertThat(ended.err()).contains("is not current", "is current again", "may be missing")
+                    .hasLineCount(3);
         }
     }
 

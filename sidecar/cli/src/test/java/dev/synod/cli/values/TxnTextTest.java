@@ -29,7 +29,8 @@ final class TxnTextTest {
 
     @Test
     void theErrorForAnInvalidConditionSaysWhatIsAllowed() {
-        for (String text : List.of("", "k", "k version", "k version = x", "k size = 3")) {
+        for (String text : List.of("", "k", "k version", "k version = x", "k size = 3", "k value == 3",
+                "k value <= 3", "k value <> 3")) {
             assertThatThrownBy(() -> TxnText.compare(text))
                     .isInstanceOf(CommandException.class).hasMessageContaining("exists");
         }
