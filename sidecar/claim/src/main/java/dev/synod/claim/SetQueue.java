@@ -72,8 +72,10 @@ public final class SetQueue {
         tries = Math.max(1, 2 * count);
         for (int i = 0; i < count && !waiting.isEmpty(); i++) {
             Map.Entry<Long, Runnable> later = waiting.higherEntry(tried);
-            tried = later == null ? waiting.firstKey() : later.getKey();
-            waiting.remove(tried).run();
+            Map.Entry<Long, Runnable> next = later == null ? waiting.firstEntry() : later;
+            tried = next.getKey();
+            waiting.remove(tried);
+            next.getValue().run();
         }
         pause();
     }
