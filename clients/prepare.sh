@@ -4,7 +4,7 @@
 work=${1:?give a folder outside the checkout}
 # shellcheck source=clients/tools.sh
 . "$(dirname "${BASH_SOURCE[0]}")/tools.sh"
-mkdir -p "$work"/{drivers,jobs,tests}
+mkdir -p "$work"/{drivers,jobs,mistakes,tests}
 # shellcheck disable=SC2034 # for the tests that run outside the checkout
 guarantee_cases=$clients/../tests/clients/guarantee-cases.txt
 
@@ -12,6 +12,12 @@ guarantee_cases=$clients/../tests/clients/guarantee-cases.txt
 program() {
     printf '#!/usr/bin/env bash\ncd %q && exec %s\n' "$2" "$(printf '%q ' "${@:3}")" >"$work/$1"
     chmod +x "$work/$1"
+}
+
+# mistakes LANGUAGE SOURCE FOLDER COMMAND...: the command compiles and runs the source, in which the runner puts its rows.
+mistakes() {
+    ln -s "$2" "$work/mistakes/$1.source"
+    program "mistakes/$1" "${@:3}"
 }
 
 # examples PAGE LANGUAGE FOLDER: writes each block of this language in a page of docs/use to a file of its own.

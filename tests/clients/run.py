@@ -10,6 +10,7 @@ from pathlib import Path
 import bench
 import example
 import jobs
+import mistakes
 import outage
 import replicas
 import restarts
@@ -120,6 +121,12 @@ class Run:
             await self.report(name, outage.run(self.cluster, self.holders, kills))
         bank = Bank(self.cluster, self.holders, 10 if self.options.full else 1)
         await self.report("transfers keep the sum, nobody deadlocks, and the counter is exact", bank.run())
+
+    async def mistakes(self) -> None:
+        trials = {
+            each.name: mistakes.Trial(self.cluster, each) for each in self._programs("mistakes") if not each.suffix
+        }
+        await asyncio.gather(*(self.report(f"{name}: no mistake is silent", trials[name].run()) for name in trials))
 
     async def restarts(self) -> None:
         turns = asyncio.Semaphore(os.cpu_count())

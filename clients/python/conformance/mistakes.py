@@ -1,0 +1,58 @@
+"""The program for tests/clients/mistakes.txt. The runner replaces the last row with those of the table."""
+
+import asyncio
+import inspect
+import os  # noqa: F401
+import warnings
+from collections.abc import Callable
+from contextlib import aclosing, closing
+
+from synod_client import Client, Condition, Hold, Operation, SynodError  # noqa: F401
+
+synod = Client(ttl=60)
+hold = synod.lock("lock").acquire()
+candidate = synod.candidate("election")
+candidate.wait_until_elected()
+registration = synod.register("registered", "")
+
+
+def revision(key: str) -> int:
+    return synod.get(key).revision
+
+
+async def awaited(result: object) -> object:
+    if inspect.isawaitable(result):
+        return await result
+    async with aclosing(result):
+        return await anext(result)
+
+
+def finish(result: object) -> None:
+    """Uses the result of a call, because some calls check their arguments only then."""
+    if inspect.isawaitable(result) or inspect.isasyncgen(result):
+        result = asyncio.run(awaited(result))
+    if inspect.isgenerator(result):
+        with closing(result):
+            next(result)
+    elif isinstance(result, Hold):
+        with result:
+            pass
+    elif hasattr(result, "close"):
+        result.close()
+
+
+def row(number: int, call: Callable[[str], object]) -> None:
+    with warnings.catch_warnings(record=True) as warned:
+        warnings.simplefilter("always", FutureWarning)
+        try:
+            finish(call(f"row-{number:04}"))
+            here = [each for each in warned if each.filename == __file__]
+            outcome = f"warning {here[0].message}" if here else "silent"
+        except (SynodError, TypeError) as error:
+            outcome = f"error {error!r}"
+        except Exception as error:
+            outcome = f"crash {error!r}"
+    print("row", number, outcome, flush=True)
+
+
+row(0, lambda key: synod.get(key))
