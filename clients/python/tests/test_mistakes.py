@@ -48,18 +48,30 @@ def test_an_empty_binding_warns():
         Operation.put("k", "", bound_to=None)
 
 
+def test_the_types_that_an_earlier_release_converted_still_work_with_a_warning(synod):
+    def write():
+        with synod.lock("l", shared=1, wait=True) as hold:
+            synod.put("k", "1", if_revision="0", while_held=Fence("l", str(hold.token)))
+            synod.put("k", "2", while_held=False)
+
+    with pytest.warns(FutureWarning) as caught:
+        write()
+    assert [warning.filename for warning in caught] == 5 * [__file__]
+    assert synod.get("k").data == b"2"
+
+
 def test_a_wrong_type_is_refused_before_anything_is_sent(synod):
     proxy = Proxy()
     proxy.down = True
     client = Client(proxy.endpoint, timeout=0.1)
-    fences = (False, "lock", 7, [None], {"a": 1}, Fence("a", None), Fence(None, 1), ["a", 1, "key"], ["a", 1])
+    fences = (True, "lock", 7, [None], {"a": 1}, Fence("a", None), Fence(None, 1), ["a", 1, "key"], ["a", 1])
     for mistake in (
         *(lambda each=each: client.put("k", "", while_held=each) for each in fences),
-        *(lambda each=each: client.put("k", "", if_revision=each) for each in (True, "1", 1.0, -1)),
+        *(lambda each=each: client.put("k", "", if_revision=each) for each in (True, "one", 1.0, -1)),
         *(lambda each=each: client.put("k", each) for each in (None, 1, [1], "\ud800")),
         *(lambda each=each: client.lead("k", each) for each in (None, [1], "\ud800")),
         *(lambda each=each: client.commit(when=each) for each in (None, WRITE, Condition.exists("k"), [True])),
-        *(lambda each=each: client.lock("k", wait=each) for each in ("1", True)),
+        *(lambda each=each: client.lock("k", wait=each) for each in ("1", [1])),
         *(lambda each=each: Client(**{each: 5}) for each in ("endpoint", "namespace", "identity", "token_file")),
         lambda: Client(ttl="10"),
         lambda: client.commit(then=[Condition.exists("k")]),

@@ -5,9 +5,10 @@ import math
 import numbers
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from ._errors import InvalidArgument
+from ._guards import warn_at_caller
 from ._sidecar import Message, encode
 
 _NAME_BYTES_MAX = 256
@@ -79,12 +80,18 @@ def checked_name(name: str) -> str:
 
 
 def checked_wait(wait: float | None) -> float | None:
+    if wait is True:
+        warn_at_caller("wait is True, which means one second. Pass seconds, or leave the option out for no limit.")
+        return 1
     wait = None if wait == math.inf else wait
     require(wait is None or is_seconds(wait), f"wait is {wait!r:.80}; use seconds, or None for no limit")
     return wait
 
 
 def _checked_shared(shared: bool | None) -> bool:
+    if type(shared) is int and shared in (0, 1):
+        warn_at_caller("shared is a number. Pass True or False.")
+        return bool(shared)
     require(shared is None or type(shared) is bool, f"shared is {shared!r:.80}; use True or False")
     return bool(shared)
 
@@ -117,6 +124,14 @@ def stored_value(value: bytes | str) -> str:
 def checked_number(name: str, number: int, greatest: int = 2**63 - 1) -> int:
     require(type(number) is int and 0 <= number <= greatest, f"{name} is {number!r:.80}; allowed: 0 to {greatest}")
     return number
+
+
+def checked_digits(name: str, number: int | str) -> int:
+    """Programs for release 0.9.0 may pass a number that they have read from a variable or a header."""
+    if isinstance(number, str) and number.isascii() and number.isdigit():
+        warn_at_caller(f"{name} is a string. Convert it with int().")
+        number = int(number)
+    return checked_number(name, cast(int, number))
 
 
 def election_request(name: str, value: bytes | str) -> Message:

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Iterable
 from typing import Any
 
-from ._arguments import checked_list, checked_name, checked_number, require
+from ._arguments import checked_digits, checked_list, checked_name, require
 from ._candidate import Candidate
 from ._claim import entered
 from ._errors import LockLost, SynodError
@@ -22,7 +22,7 @@ class Fences:
     """The argument `while_held`. A candidate stands for the leadership that it has now."""
 
     def __init__(self, while_held: object = ABSENT, may_be_empty: bool = False) -> None:
-        if while_held is ABSENT or while_held is None:
+        if while_held is ABSENT or while_held is None or while_held is False:  # as from `is_leader and hold`
             given: list[object] = []
         elif isinstance(while_held, Hold | Candidate) or _is_fence(while_held):
             given = [while_held]
@@ -99,4 +99,4 @@ def _resolved(given: Any) -> Hold | Fence:
     name, token, kind = given
     known = isinstance(kind, str) and kind.lower() in ("lock", "election")
     require(known, f"the kind of the fence is {kind!r:.80}; allowed: lock and election")
-    return Fence(checked_name(name), checked_number("the token of the fence", token), kind)
+    return Fence(checked_name(name), checked_digits("the token of the fence", token), kind)

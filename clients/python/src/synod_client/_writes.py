@@ -6,7 +6,7 @@ from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from typing import Generic, overload
 
-from ._arguments import checked_key, checked_list, checked_number, require, stored_value
+from ._arguments import checked_digits, checked_key, checked_list, require, stored_value
 from ._calls import Async, Caller, Calls, Result, run_blocking, takes_arguments_at_once
 from ._fences import Fences, WhileHeld, Write
 from ._guards import ABSENT, deprecated, warn_at_caller
@@ -256,4 +256,4 @@ def _required_revision(revision: int | None) -> Message:
     if revision is None:
         text = "if_revision is None, so the write has no condition. Pass 0 if the key must not exist, or leave the option out."  # noqa: E501
         warn_at_caller(text)
-    return {} if revision is None or revision is ABSENT else {"ifModRevision": checked_number("if_revision", revision)}
+    return {} if revision is None or revision is ABSENT else {"ifModRevision": checked_digits("if_revision", revision)}
