@@ -4,7 +4,7 @@ import { Cache } from "./cache.js";
 import { toBase64, toData, toName, toNumber } from "./data.js";
 import { check, checkType, RevisionCompacted, SynodError } from "./errors.js";
 import { Fencing } from "./fences.js";
-import { readOptions } from "./options.js";
+import { readOptions, warnOnce } from "./options.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
 import { Attempt, Conflict, repeat } from "./updates.js";
 import { readBatches, views } from "./watch.js";
@@ -133,6 +133,7 @@ export class Values {
    */
   async keys(prefix = "") {
     readOptions("keys", arguments[1]);
+    if (prefix === null) warnOnce("The prefix of keys is null, so it lists all keys. Pass a string.");
     const { entries } = await this.#list({ ...listRequest(prefix ?? "", PAGE_KEYS, 0n), keysOnly: true });
     return entries.map(({ key }) => key);
   }
