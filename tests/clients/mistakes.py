@@ -13,7 +13,8 @@ from cluster import Cluster, require
 
 ROW = {
     "python": "row({number}, lambda key: {code})",
-    "node": "await row({number}, async (key) => {code});",
+    # A generator warns at its first step, which must be on the line of the row.
+    "node": "row({number}, async (key) => {{ const result = await {code}; await result?.next?.(); return result; }});",
     "go": "row({number}, func(key string) {{ done({code}) }})",
     "java": "row({number}, key -> {{ {code}; }});",
 }
@@ -123,7 +124,7 @@ class Trial:
         self._cluster, self._program, self._language = cluster, program, program.name
         self._namespace = f"mistakes-{self._language}"
         self._source = program.with_suffix(".source").resolve()
-        self._head, self._tail = re.split(r"(?m)^\s*(?:await )?row\(0, .*$", self._source.read_text())
+        self._head, self._tail = re.split(r"(?m)^\s*row\(0, .*$", self._source.read_text())
         self._rows = Table(self._language).rows()
 
     async def run(self) -> str:

@@ -1,4 +1,4 @@
-// The program for tests/clients/mistakes.txt. The runner replaces the last row with those of the table.
+// The program for tests/clients/mistakes.txt. The runner replaces row 0 with those of the table.
 import { setImmediate } from "node:timers/promises";
 import { Client, SynodError } from "@synod/client";
 
@@ -9,28 +9,34 @@ await candidate.waitUntilElected();
 export const registration = await synod.register("registered", "");
 export const revision = async (key) => (await synod.get(key)).revision;
 
-let warning;
-process.on("warning", ({ message }) => {
-  if (message.includes(import.meta.url)) warning = message;
-});
+const rows = [];
+/** By the line of this file that they name. */
+const warnings = new Map();
+const lineOf = (place) => place.split(`${import.meta.url}:`)[1]?.split(":")[0];
+process.on("warning", ({ message }) => warnings.set(lineOf(message), message));
 
-/** Uses the result of a call, because some calls check their arguments only then. */
+function row(number, call) {
+  rows.push({ number, call, line: lineOf(new Error().stack.split("\n")[2]) });
+}
+
 async function finish(result) {
-  await result?.next?.();
   await (result?.return ?? result?.release ?? result?.close)?.call(result);
 }
 
-async function row(number, call) {
-  warning = undefined;
-  let outcome;
-  try {
-    await finish(await call(`row-${String(number).padStart(4, "0")}`));
-  } catch (error) {
-    outcome = `${error instanceof SynodError ? "error" : "crash"} ${error}`;
+async function run(waiting) {
+  for (const { number, call, line } of waiting) {
+    let outcome;
+    try {
+      await finish(await call(`row-${String(number).padStart(4, "0")}`));
+    } catch (error) {
+      outcome = `${error instanceof SynodError ? "error" : "crash"} ${error}`;
+    }
+    await setImmediate(); // for the warning
+    console.log("row", number, outcome ?? (warnings.has(line) ? `warning ${warnings.get(line)}` : "silent"));
   }
-  await setImmediate(); // for the warning
-  console.log("row", number, outcome ?? (warning ? `warning ${warning}` : "silent"));
 }
 
-await row(0, async (key) => synod.get(key));
+row(0, async (key) => synod.get(key));
+// Several at once, because each runDue waits for two seconds.
+await Promise.all(new Array(16).fill(rows.values()).map(run));
 await synod.close();

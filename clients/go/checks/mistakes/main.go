@@ -1,4 +1,4 @@
-// The program for tests/clients/mistakes.txt. The runner replaces the last row with those of the table.
+// The program for tests/clients/mistakes.txt. The runner replaces row 0 with those of the table.
 package main
 
 import (

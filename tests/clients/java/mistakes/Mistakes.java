@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The program for tests/clients/mistakes.txt. The runner replaces the last row with those of the table. */
+/** The program for tests/clients/mistakes.txt. The runner replaces row 0 with those of the table. */
 public final class Mistakes {
     private static final Coordination c = Coordination.builder().ttl(Duration.ofSeconds(60)).connect();
     private static final Values v = c.values();
