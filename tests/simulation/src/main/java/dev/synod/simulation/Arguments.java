@@ -47,7 +47,8 @@ final class Arguments {
                                    agents (agents in front of members), slowness (slow disks and
                                    starved members), minority (members that stay bad), reach (DNS and
                                    links of agents fail), jobs (HTTP jobs), groups (a group under all
-                                   faults) or balance (the moves of shards). By default, the seed decides
+                                   faults), balance (the moves of shards) or holds (sets of locks and
+                                   bound keys). By default, the seed decides
               --each N             with --seeds: then add seeds until each subject has had N. From 200 on,
                                    a subject fails if it never had one of its faults or effects
               --from X             first seed of a batch (default: random, with --mutants 1)

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> faults) {
     /**
-     * The subject of a seed. Of the odd seeds, groups and balance have every sixteenth each, and the whole
-     * member the others. Of the even ones, agents have every fourth, slowness, a bad minority, reach and jobs
-     * every eighth each, and the core the others.
+     * The subject of a seed. Of the odd seeds, groups, balance and holds have every sixteenth each, and the
+     * whole member the others. Of the even ones, agents have every fourth, slowness, a bad minority, reach
+     * and jobs every eighth each, and the core the others.
      */
     SubjectKind kind(long seed) {
         SubjectKind told = subject;
@@ -29,6 +29,9 @@ record Setup(@Nullable SubjectKind subject, String knobs, @Nullable List<Fault> 
         }
         if ((seed & 15) == 15) {
             return (seed & 16) == 0 ? SubjectKind.GROUPS : SubjectKind.BALANCE;
+        }
+        if ((seed & 31) == 13) {
+            return SubjectKind.HOLDS;
         }
         if ((seed & 1) == 1) {
             return SubjectKind.COORDINATION;

@@ -32,7 +32,9 @@ enum SubjectKind {
     /** The replicas of a group, under all faults. */
     GROUPS,
     /** The replicas of a group, with one change or fault at a time. */
-    BALANCE;
+    BALANCE,
+    /** Sets of locks and bound keys, with small limits and resets of connections. */
+    HOLDS;
 
     /** All subjects, for a batch without {@code --subject}. */
     static final List<SubjectKind> ALL = List.of(values());
@@ -59,6 +61,7 @@ enum SubjectKind {
             case JOBS -> new AgentsSubject(Theme.JOBS);
             case GROUPS -> new AgentsSubject(Theme.GROUPS);
             case BALANCE -> new AgentsSubject(Theme.BALANCE);
+            case HOLDS -> new AgentsSubject(Theme.HOLDS);
         };
     }
 
@@ -66,7 +69,7 @@ enum SubjectKind {
     String clientText(byte[] request) {
         return switch (this) {
             case REGISTER -> RegisterCodec.decodeRequest(request).input().toString();
-            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH, JOBS, GROUPS, BALANCE ->
+            case COORDINATION, AGENTS, SLOWNESS, MINORITY, REACH, JOBS, GROUPS, BALANCE, HOLDS ->
                     CoordinationText.of(request);
         };
     }

@@ -182,6 +182,7 @@ final class AgentLinks {
                 }
                 case Frame.Answer f -> events.accept(new AgentEvent.Answered(f.id(), f, f.isGrant()));
                 case Frame.View f -> events.accept(new AgentEvent.Answered(f.id(), f, false));
+                case Frame.KeyChange f -> events.accept(new AgentEvent.Answered(f.id(), f, false));
                 case Frame.End f -> ended(f);
                 case Frame.Closed f -> close();
                 default -> throw new IllegalArgumentException("an agent received " + frame);

@@ -109,6 +109,10 @@ final class AgentProcess implements Sidecar {
                 Served watch = Objects.requireNonNull(served.get(call));
                 watch.client.socket.send(new Frame.View(watch.id, shown.view()));
             }
+            case AgentEffect.Answer(long call, Frame.KeyChange changed) -> {
+                Served watch = Objects.requireNonNull(served.get(call));
+                watch.client.socket.send(new Frame.KeyChange(watch.id, changed.change()));
+            }
             case AgentEffect.Answer e ->
                     answer(Objects.requireNonNull(served.get(e.call())), (Frame.Answer) e.answer());
             case AgentEffect.EndCall e -> {
@@ -196,14 +200,18 @@ final class AgentProcess implements Sidecar {
                                 ? Repetition.REMEMBERED
                                 : Repetition.HARMFUL,
                         claimant(f.command()), Long.MAX_VALUE, isResumable(f)));
-                case Frame.WatchGroup f -> happened(
-                        new AgentEvent.Called(serve(f.id(), f), Repetition.READS, 0, Long.MAX_VALUE, true));
+                case Frame.WatchGroup f -> watch(f.id(), f);
+                case Frame.WatchKey f -> watch(f.id(), f);
                 case Frame.Goodbye f -> leave(f.id(), true);
                 case Frame.Cancel f -> leave(f.id(), false);
                 case Frame.Closed f -> List.copyOf(numbers.keySet())
                         .forEach(id -> leave(id, direct && f.byPeer() && hasHeartbeat));
                 default -> throw new IllegalArgumentException("an agent received " + frame);
             }
+        }
+
+        void watch(long id, Frame.Forwarded request) {
+            happened(new AgentEvent.Called(serve(id, request), Repetition.READS, 0, Long.MAX_VALUE, true));
         }
 
         long serve(long id, Frame.@Nullable Forwarded call) {

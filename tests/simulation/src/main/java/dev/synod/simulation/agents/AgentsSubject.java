@@ -1,6 +1,7 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.bytes.SeededRandom;
+import dev.synod.claim.Disconnect;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.FrameOracle;
 import dev.synod.simulation.coordination.CoordinationMember;
@@ -34,6 +35,7 @@ public final class AgentsSubject implements Subject {
     private final Theme theme;
     private @Nullable Pods pods;
     private @Nullable GroupPods group;
+    private @Nullable HoldPods holds;
 
     public AgentsSubject(Theme theme) {
         this.theme = theme;
@@ -71,6 +73,10 @@ public final class AgentsSubject implements Subject {
             knobs = knobs.with(Knob.POD_FAULTS, knobs.get(Knob.POD_FAULTS) / 3)
                     .with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
         }
+        if (theme == Theme.HOLDS) {
+            knobs = knobs.with(Knob.GRACE, Disconnect.GRACE_NANOS)
+                    .with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
+        }
         return atMost(knobs, Knob.DELAY, 20);
     }
 
@@ -82,6 +88,10 @@ public final class AgentsSubject implements Subject {
     public void begin(Outside outside) {
         pods = new Pods(outside, promises, theme);
         pods.begin();
+        if (theme == Theme.HOLDS) {
+            holds = new HoldPods(pods, promises);
+            holds.begin();
+        }
         if (theme.hasGroup()) {
             group = new GroupPods(pods, promises);
         }
@@ -94,12 +104,15 @@ public final class AgentsSubject implements Subject {
 
     @Override
     public @Nullable String unfinished() {
+        if (holds != null) {
+            return holds.unfinished();
+        }
         return group == null ? promises.remainingGrant() : group.unfinished();
     }
 
     @Override
     public long finishNanos() {
-        return theme.hasGroup() ? GroupPods.FINISH_NANOS : 0;
+        return theme.hasGroup() ? GroupPods.FINISH_NANOS : theme == Theme.HOLDS ? HoldPods.FINISH_NANOS : 0;
     }
 
     @Override
@@ -130,6 +143,9 @@ public final class AgentsSubject implements Subject {
             List<String> effects = new ArrayList<>(ReachFaults.EPISODES);
             effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES));
             return effects;
+        }
+        if (theme == Theme.HOLDS) {
+            return HoldPods.effects();
         }
         if (theme == Theme.JOBS) {
             return HttpFaults.effects();

@@ -121,6 +121,15 @@ final class Application implements ClaimSession {
         return socket != null && socket.peer().host() instanceof MemberFrontend;
     }
 
+    /** Whether no proxy lies between it and its sidecars. */
+    boolean isDirect() {
+        return direct;
+    }
+
+    void endGuarantee() {
+        guaranteedUntilNanos = Math.min(guaranteedUntilNanos, pod.nowNanos());
+    }
+
     /** Completes its stream before it ends. */
     void sayGoodbye() {
         send(new Frame.Goodbye(stream));
@@ -145,12 +154,20 @@ final class Application implements ClaimSession {
 
     /** Continues over a new connection, to the same sidecar or another one. */
     void move() {
+        if (owner != null && !owner.moves()) {
+            send(new Frame.Cancel(stream));
+            streamEnded(false);
+            return;
+        }
         List<Long> interrupted = List.copyOf(calls.keySet());
         if (socket != null) {
             previous.add(socket);
         }
         Socket next = pods.connect(pod, owner == null ? pods.anySidecar() : owner.sidecar(), direct);
         next.receiveBy(frame -> {
+            if (owner != null) {
+                owner.received(next, socket == next, frame);
+            }
             if (socket == next) {
                 receive(frame);
             }
@@ -161,6 +178,12 @@ final class Application implements ClaimSession {
             attach();
         }
         interrupted.forEach(this::fail);
+    }
+
+    void moveIfClosed() {
+        if (socket != null && !socket.isOpen()) {
+            move();
+        }
     }
 
     private void attach() {
@@ -188,11 +211,15 @@ final class Application implements ClaimSession {
     }
 
     private void receive(Frame frame) {
+        if (owner != null && frame instanceof Frame.End end && end.ending() != Ending.COMPLETED) {
+            owner.failed(end.error());
+        }
         switch (frame) {
             case Frame.Message f when f.id() == stream -> hear(f.message());
             case Frame.End f when f.id() == stream -> streamEnded(f.ending() == Ending.SESSION_GONE);
             case Frame.Answer f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
             case Frame.View f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
+            case Frame.KeyChange f -> calls.getOrDefault(f.id(), ignored -> {}).accept(f);
             case Frame.End f when calls.containsKey(f.id()) -> calls.remove(f.id()).accept(f);
             default -> {} // the next beat notices a closed connection
         }
@@ -382,7 +409,8 @@ final class Application implements ClaimSession {
 
     @Override
     public void giveUp(CallError refusal) {
-        if (!isDenied && !isOver(refusal)) {
+        boolean mayLeaveKey = pods.theme() == Theme.HOLDS && refusal.needsRepair();
+        if (!isDenied && !isOver(refusal) && !mayLeaveKey) {
             throw new IllegalStateException(pod + " has its rights, but gives up after " + refusal);
         }
         pods.count(GIVES_UP);

@@ -7,6 +7,7 @@ import dev.synod.agent.SessionMessage;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.KeyClaim;
 import dev.synod.group.GroupView;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
@@ -65,6 +66,18 @@ sealed interface Frame {
         }
     }
 
+    record WatchKey(long id, String key, long afterRevision) implements Forwarded {
+        @Override
+        public long waitNanos() {
+            return Claim.UNLIMITED;
+        }
+
+        @Override
+        public WatchKey withId(long other) {
+            return new WatchKey(other, key, afterRevision);
+        }
+    }
+
     record Cancel(long id) implements Frame {}
 
     // From sidecars.
@@ -83,6 +96,9 @@ sealed interface Frame {
 
     /** A message of the watch of a group. */
     record View(long id, GroupView view) implements Frame, Opaque {}
+
+    /** A message of the watch of a key, with its first change. */
+    record KeyChange(long id, KeyClaim.Change change) implements Frame, Opaque {}
 
     /** The end of a call or a stream. The error has no meaning if it was completed. */
     record End(long id, Ending ending, CallError error) implements Frame, Opaque {

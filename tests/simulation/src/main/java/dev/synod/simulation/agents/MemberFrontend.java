@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
 import dev.synod.claim.CallError;
+import dev.synod.claim.KeyClaim;
 import dev.synod.group.GroupReader;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
@@ -21,9 +22,11 @@ import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Machine;
 import dev.synod.simulation.port.Outside;
 import dev.synod.state.Command;
+import dev.synod.state.KeyRange;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
+import dev.synod.state.StateEvent;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -187,11 +190,21 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         String reason = switch (failed.reason()) {
             case BUSY -> "OVERLOADED";
             case DIVERGED -> "STATE_DIVERGED";
+            case COMPACTED -> "REVISION_COMPACTED";
             case WAIT_TIMED_OUT -> "LOCK_WAIT_TIMEOUT";
             case SESSION_OVER -> "SESSION_EXPIRED";
             default -> failed.reason().name();
         };
         return new CallError(code, reason, Objects.toString(failed.cause(), ""), failed.maybeApplied(), null);
+    }
+
+    private static KeyClaim.Change firstChange(WatchNotice notice) {
+        if (!(notice instanceof WatchNotice.Changes changes) || changes.events().isEmpty()) {
+            return KeyClaim.Change.NONE;
+        }
+        return changes.events().getFirst() instanceof StateEvent.ValuePut
+                ? KeyClaim.Change.REPLACED
+                : KeyClaim.Change.DELETED;
     }
 
     /** One connection. */
@@ -220,7 +233,11 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                         answer -> read(f, answer));
                 case Frame.Call f when JobClient.isRead(f.command()) -> callAfterRead(f);
                 case Frame.Call f -> call(f);
-                case Frame.WatchGroup f -> watch(f);
+                case Frame.WatchGroup f ->
+                        watch(f.id(), new WatchTarget.OfGroup(f.name()), _ -> show(f));
+                case Frame.WatchKey f -> watch(f.id(),
+                        new WatchTarget.Values(KeyRange.of(f.key()), f.afterRevision() + 1),
+                        notice -> socket.send(new Frame.KeyChange(f.id(), firstChange(notice))));
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {
                     List.copyOf(streams.values())
@@ -257,24 +274,26 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                     : new Frame.Generation(read.id(), session.attachGeneration()));
         }
 
-        void watch(Frame.WatchGroup request) {
+        void watch(long call, WatchTarget target, Consumer<WatchNotice> report) {
             if (process.member() == null) {
-                socket.send(new Frame.End(request.id(), Ending.FAILED, false));
+                socket.send(new Frame.End(call, Ending.FAILED, false));
                 return;
             }
             long id = process.newId();
-            claims.put(request.id(), new MemberEvent.Cancel(id));
-            watches.put(id, notice -> show(request, notice));
-            process.happened(new MemberEvent.Watch(id, new WatchTarget.OfGroup(request.name())));
+            claims.put(call, new MemberEvent.Cancel(id));
+            watches.put(id, notice -> {
+                if (notice instanceof WatchNotice.Ended ended) {
+                    claims.remove(call);
+                    socket.send(error(call, new Answer.Failed(ended.reason(), false, null, 0)));
+                } else if (!(notice instanceof WatchNotice.Bookmark)) {
+                    report.accept(notice);
+                }
+            });
+            process.happened(new MemberEvent.Watch(id, target));
         }
 
-        void show(Frame.WatchGroup request, WatchNotice notice) {
-            if (notice instanceof WatchNotice.Ended ended) {
-                claims.remove(request.id());
-                socket.send(error(request.id(), new Answer.Failed(ended.reason(), false, null, 0)));
-            } else if (!(notice instanceof WatchNotice.Bookmark)) {
-                socket.send(new Frame.View(request.id(), GroupReader.read(member().state(), request.name())));
-            }
+        void show(Frame.WatchGroup request) {
+            socket.send(new Frame.View(request.id(), GroupReader.read(member().state(), request.name())));
         }
 
         void callAfterRead(Frame.Call call) {

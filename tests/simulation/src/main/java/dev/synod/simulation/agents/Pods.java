@@ -75,7 +75,8 @@ final class Pods {
         for (int i = 0; i < (theme == Theme.REACH ? 3 : 1) * AGENTS; i++) {
             startAgent();
         }
-        for (int i = 0; !theme.hasGroup() && i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
+        boolean hasApplications = !theme.hasGroup() && theme != Theme.HOLDS;
+        for (int i = 0; hasApplications && i < (hasBadMinority() ? 2 : 1) * APPLICATIONS; i++) {
             startApplication();
         }
         planFault();
@@ -187,6 +188,13 @@ final class Pods {
         startApplication();
     }
 
+    /** Kills an agent, and starts another one. */
+    void replace(AgentProcess agent) {
+        kill(agent.host());
+        agents.remove(agent);
+        startAgent();
+    }
+
     /** The kernel closes the sockets of a process that ends. */
     void kill(Pod pod) {
         pod.kill();
@@ -279,11 +287,7 @@ final class Pods {
             case CONNECTION_HANGS_ONE_WAY -> socket.hang(nanos);
             case LINK_PASSES_ONLY_OLD_STREAMS -> agent.links().block(random().chance(0.5));
             case AGENT_PAUSED -> agent.host().pause(nanos);
-            case AGENT_KILLED -> {
-                kill(agent.host());
-                agents.remove(agent);
-                startAgent();
-            }
+            case AGENT_KILLED -> replace(agent);
             case AGENT_ABANDONED -> abandon(agent.host());
             case APPLICATION_PAUSED -> application.pod().pause(nanos);
             case APPLICATION_KILLED -> application.end();

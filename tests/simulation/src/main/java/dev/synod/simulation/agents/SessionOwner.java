@@ -1,5 +1,7 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.claim.CallError;
+
 /** Uses the session of an {@link Application} for one purpose, as a stream of {@code Hold} does. */
 interface SessionOwner {
     /** Where the session opens or continues. */
@@ -7,6 +9,17 @@ interface SessionOwner {
 
     /** The session was attached, for the first time or again. */
     void attached();
+
+    /** A frame has arrived, perhaps over a connection from which the session is moving away. */
+    default void received(Socket socket, boolean isCurrent, Frame frame) {}
+
+    /** The session needs another connection. Returns whether it may continue there. */
+    default boolean moves() {
+        return true;
+    }
+
+    /** A call or the stream has ended with an error. */
+    default void failed(CallError error) {}
 
     void noticed(Frame.Loss loss);
 

@@ -17,6 +17,7 @@ final class Socket {
     private final ArrayDeque<Arrival> inbound = new ArrayDeque<>();
     private Socket peer = this;
     private Consumer<Frame> receiver = frame -> {};
+    private Consumer<Frame> observer = frame -> {};
     private long hangsUntilNanos;
     private long distanceNanos;
     private boolean open = true;
@@ -43,6 +44,11 @@ final class Socket {
         receiver = frames;
     }
 
+    /** Shows each frame that this end sends. */
+    void onSend(Consumer<Frame> frames) {
+        observer = frames;
+    }
+
     /** Sets how long probes take in each direction. Other frames take so long that many orders occur. */
     void setDistance(long nanos) {
         distanceNanos = nanos;
@@ -62,6 +68,7 @@ final class Socket {
     }
 
     void send(Frame frame) {
+        observer.accept(frame);
         if (open) {
             peer.add(frame);
         }
@@ -86,6 +93,16 @@ final class Socket {
                 add(new Frame.Closed(false));
             }
             cut = true;
+        }
+    }
+
+    /** Resets the connection of this client. To its sidecar, that looks like the death of the client. */
+    void reset() {
+        cut(true);
+        if (!peer.cut) {
+            peer.inbound.clear();
+            peer.add(new Frame.Closed(true));
+            peer.cut = true;
         }
     }
 

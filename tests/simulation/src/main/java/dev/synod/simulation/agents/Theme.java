@@ -15,12 +15,14 @@ public enum Theme {
     /** Replicas of a group come and go, under the faults of {@link #ALL_FAULTS}. */
     GROUPS,
     /** A group with the default timing has one change or fault at a time, and comes to rest after each. */
-    BALANCE;
+    BALANCE,
+    /** Crowds take sets of locks and bind keys, at sidecars with small limits. Connections are reset. */
+    HOLDS;
 
     private static final long SHORT_BEAT_NANOS = 250_000_000;
 
     boolean hasAllFaults() {
-        return this == ALL_FAULTS || this == GROUPS;
+        return this == ALL_FAULTS || this == GROUPS || this == HOLDS;
     }
 
     boolean hasGroup() {

@@ -55,7 +55,7 @@ final class Worker implements ClaimOwner {
         this.restMillisMax = switch (pods.theme()) {
             case ALL_FAULTS -> 600;
             case MINORITY -> 600L << pods.random().below(8);
-            case REACH, JOBS, GROUPS, BALANCE -> 5_000;
+            case REACH, JOBS, GROUPS, BALANCE, HOLDS -> 5_000;
         };
         workLater();
     }

@@ -1,0 +1,220 @@
+package dev.synod.simulation.agents;
+
+import dev.synod.agent.SessionMessage;
+import dev.synod.claim.CallError;
+import dev.synod.claim.Disconnect;
+import dev.synod.claim.SetQueue;
+import dev.synod.simulation.port.Knob;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client with a crowd of sets and keys. It runs the production {@link Disconnect}, and its work uses all
+ * the time that this allows. It either attaches again after a break, as the Java client does for locks, or
+ * its session has only one stream, as with {@code Hold}.
+ */
+final class HoldClient implements SessionOwner {
+    static final String KEEPS_GUARANTEE = "holds: a guarantee outlasts its connection";
+    static final String LOSES_GUARANTEE = "holds: a guarantee ends with its connection";
+
+    private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final CallError BREAK = new CallError("UNAVAILABLE", "", "", false, null);
+
+    private final HoldPods holds;
+    private final Pods pods;
+    private final Application session;
+    private final SetQueue sets;
+    private final boolean attachesAgain;
+    private final int worksMax;
+    private final List<HoldWork> works = new ArrayList<>();
+    private @Nullable Home home;
+    private long started;
+    private long guaranteedMillis;
+    private long noticesResetByNanos;
+    private boolean isStopped;
+
+    HoldClient(HoldPods holds, PromiseOracle promises) {
+        this.holds = holds;
+        this.pods = holds.pods;
+        this.attachesAgain = pods.random().chance(0.5);
+        this.worksMax = 3 + pods.random().below(6);
+        this.session = new Application(pods, pods.newPod("client"), promises, this);
+        this.sets = new SetQueue(session);
+        this.guaranteedMillis = pods.nowMillis();
+        after(0, this::work);
+    }
+
+    Application session() {
+        return session;
+    }
+
+    SetQueue sets() {
+        return sets;
+    }
+
+    List<HoldWork> works() {
+        return works;
+    }
+
+    boolean waitsSinceFaults() {
+        return setWorks().anyMatch(SetWork::waitsSinceFaults);
+    }
+
+    void after(long millis, Runnable task) {
+        session.pod().after(millis * MILLISECOND_NANOS, task);
+    }
+
+    void ended(HoldWork work) {
+        works.remove(work);
+    }
+
+    private Stream<SetWork> setWorks() {
+        return List.copyOf(works).stream().filter(SetWork.class::isInstance).map(SetWork.class::cast);
+    }
+
+    private void work() {
+        if (session.reliesForNanos() > 0) {
+            guaranteedMillis = pods.nowMillis();
+            if (!isStopped && works.size() < worksMax && holds.isBusy()) {
+                String name = "hold-" + ++started;
+                works.add(pods.random().chance(0.8)
+                        ? new SetWork(holds, this, name)
+                        : new KeyWork(holds, this, name));
+                works.getLast().begin();
+            }
+        } else if (isStopped || pods.outside().isHealed()
+                && (pods.nowMillis() - guaranteedMillis) * MILLISECOND_NANOS > session.ttlNanos()) {
+            holds.replace(this); // its member may stay broken
+            return;
+        }
+        after(1 + pods.random().below(200), this::work);
+    }
+
+    /** A member outside the core may never serve a call again. Only an agent leaves it by itself. */
+    @Override
+    public void failed(CallError error) {
+        if (pods.outside().isHealed() && session.isAtMember() && !error.code().equals("FAILED_PRECONDITION")
+                && !error.reason().equals("CONNECTION_LIMIT") && !error.reason().equals("OVERLOADED")) {
+            after(0, () -> {
+                if (session.isAtMember()) {
+                    session.move();
+                }
+            });
+        }
+    }
+
+    // ---- faults -------------------------------------------------------------------------------------------
+
+    /** A paused process cannot stop its work in time, so a reset and a pause never overlap. */
+    void reset() {
+        long nowNanos = pods.outside().facts().nowNanos();
+        if (home != null && session.pod().pausedUntilNanos() < nowNanos) {
+            noticesResetByNanos = nowNanos + Disconnect.GRACE_NANOS;
+            home.socket.reset();
+        }
+    }
+
+    void pause(long nanos) {
+        if (pods.outside().facts().nowNanos() > noticesResetByNanos) {
+            session.pod().pause(nanos);
+        }
+    }
+
+    // ---- from the session ---------------------------------------------------------------------------------
+
+    @Override
+    public Sidecar sidecar() {
+        return holds.anySidecar();
+    }
+
+    @Override
+    public void received(Socket socket, boolean isCurrent, Frame frame) {
+        boolean isHome = home != null && home.socket == socket;
+        if (!isHome && isCurrent && frame instanceof Frame.Message(long _, SessionMessage.Attached _)) {
+            if (home != null) {
+                home.disconnect.cancel();
+            }
+            home = new Home(socket);
+            home.disconnect.socketNamed();
+        } else if (home != null && isHome && frame instanceof Frame.Closed) {
+            home.disconnect.streamEnded(BREAK);
+            if (attachesAgain && isCurrent) {
+                after(25 + pods.random().below(25), session::moveIfClosed);
+            }
+        } else if (home != null && isHome && !session.isDirect()
+                && frame instanceof Frame.Message(long _, SessionMessage.HeartbeatReply _)) {
+            home.disconnect.socketDiffers();
+        }
+    }
+
+    @Override
+    public boolean moves() {
+        if (!attachesAgain && home != null) {
+            stop();
+        }
+        return !isStopped;
+    }
+
+    private void stop() {
+        isStopped = true;
+        List.copyOf(works).forEach(HoldWork::stop);
+    }
+
+    @Override
+    public void attached() {
+        setWorks().forEach(SetWork::reattached);
+    }
+
+    @Override
+    public void noticed(Frame.Loss loss) {
+        setWorks().forEach(set -> set.noticed(loss));
+    }
+
+    @Override
+    public void sessionEnded() {
+        holds.replace(this);
+    }
+
+    @Override
+    public String toString() {
+        return session.pod().toString();
+    }
+
+    /** The connection over which the session was attached last. */
+    private final class Home implements Disconnect.Owner {
+        final Socket socket;
+        final Disconnect disconnect;
+
+        Home(Socket socket) {
+            this.socket = socket;
+            this.disconnect = attachesAgain
+                    ? Disconnect.ofAttachment(pods.knobs().get(Knob.GRACE), this)
+                    : Disconnect.ofHolds(this);
+        }
+
+        @Override
+        public long nowNanos() {
+            return session.nowNanos();
+        }
+
+        @Override
+        public Runnable schedule(long delayNanos, Runnable task) {
+            return session.schedule(delayNanos, task);
+        }
+
+        @Override
+        public boolean isRefused() {
+            return !socket.peer().host().isAlive();
+        }
+
+        @Override
+        public void decided(boolean keepsGuarantee) {
+            pods.count(keepsGuarantee ? KEEPS_GUARANTEE : LOSES_GUARANTEE);
+            if (!keepsGuarantee) {
+                session.endGuarantee();
+            }
+        }
+    }
+}
