@@ -25,8 +25,10 @@ import java.util.stream.Stream;
  * family, but is not waited for if the command has ended by itself. Thread-safe.
  */
 public final class ProcessFamily implements AutoCloseable {
-    /** A greater exit status means that a signal has ended the command, or the last program of a script. */
-    private static final int UNSIGNALLED_MAX = 128;
+    /** The exit status after a signal is this plus its number. */
+    private static final int SIGNALLED = 128;
+    private static final int SIGNAL_MAX = 64;
+    private static final int SIGPIPE = 13;
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(5);
 
     private static final SharedSearch<Map<Mark, List<ProcessHandle>>> BY_MARK =
@@ -208,7 +210,16 @@ public final class ProcessFamily implements AutoCloseable {
 
     private boolean counts(Mark mark) {
         return mark.equals(shown) || mark.equals(hidden)
-                && (isStopped || command.isAlive() || command.exitValue() > UNSIGNALLED_MAX);
+                && (isStopped || command.isAlive() || wasKilled());
+    }
+
+    /**
+     * Whether a signal has ended the command, or the last program of a script. SIGPIPE and 255, as of ssh, are
+     * ordinary ways to end.
+     */
+    private boolean wasKilled() {
+        int signal = command.exitValue() - SIGNALLED;
+        return signal > 0 && signal <= SIGNAL_MAX && signal != SIGPIPE;
     }
 
     /** The processes and all their descendants. */

@@ -231,11 +231,12 @@ final class GuardedChildTest {
         assertEnded("pid");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(ints = {0, 141, 255})
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void aDaemonWithATitleIsNamedButNotWaitedFor() throws Exception {
-        assertThat(run("env -u SYNOD_COMMAND_ID " + TITLED + " & until [ -e up ]; do sleep 0.02; done",
-                GuardedChildTest::forEver)).hasValue(0);
+    void aDaemonWithATitleIsNamedButNotWaitedFor(int status) throws Exception {
+        String daemonizes = "env -u SYNOD_COMMAND_ID " + TITLED + " & until [ -e up ]; do sleep 0.02; done";
+        assertThat(run(daemonizes + "; exit " + status, GuardedChildTest::forEver)).hasValue(status);
         ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
         boolean runs = ProcessFiles.isRunning(daemon);
         daemon.destroyForcibly();
