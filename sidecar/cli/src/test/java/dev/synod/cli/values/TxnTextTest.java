@@ -25,12 +25,13 @@ final class TxnTextTest {
         assertThat(TxnText.compare("k mod<9").getModRevision()).isEqualTo(9);
         assertThat(TxnText.compare("k create != 0").getRelation()).isEqualTo(Relation.RELATION_NOT_EQUAL);
         assertThat(TxnText.compare("k value = a = b").getValue().toStringUtf8()).isEqualTo("a = b");
+        assertThat(TxnText.compare("k value = =a").getValue().toStringUtf8()).isEqualTo("=a");
     }
 
     @Test
     void theErrorForAnInvalidConditionSaysWhatIsAllowed() {
         for (String text : List.of("", "k", "k version", "k version = x", "k size = 3", "k value == 3",
-                "k value <= 3", "k value <> 3")) {
+                "k value <= 3", "k value <> 3", "k value >=z", "k value ==3")) {
             assertThatThrownBy(() -> TxnText.compare(text))
                     .isInstanceOf(CommandException.class).hasMessageContaining("exists");
         }
