@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 final class Turns {
     /** A function that hangs, or that updates its own key, delays the next update only this long. */
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+
+    /** A sidecar has 4,096 open reads. A crowd of updates must leave room for others, and not time out. */
+    static final int READS_MAX = 256;
+
+    /** The places for the reads of all updates. */
+    final Semaphore reads = new Semaphore(READS_MAX, true);
+    /** When such a read was last answered. */
+    volatile long readNanos;
 
     private final Client client;
     private final ReentrantLock lock = new ReentrantLock();
@@ -47,6 +56,7 @@ final class Turns {
 
     Turns(Client client) {
         this.client = client;
+        readNanos = client.time().nanos();
     }
 
     /** Joins the queues of these keys. The caller must end the turn, even if it never begins. */

@@ -4,17 +4,20 @@ import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.Status;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link Values#update} or {@link Values#transact}: its attempts, its turn, and its time. Only the
- * calling thread uses it.
+ * One call of {@link Values#update} or {@link Values#transact}: its attempts, its turn, and its time. One
+ * thread at a time uses it.
  */
 final class Update {
     /** The range of the longest pause between two attempts. */
@@ -40,6 +43,10 @@ final class Update {
             super(null, null, false, false);
             this.failure = failure;
         }
+    }
+
+    private interface Wait {
+        boolean endsWithin(long nanos) throws InterruptedException;
     }
 
     private Update(Client client, Turns turns) {
@@ -99,6 +106,19 @@ final class Update {
         }
     }
 
+    /** Sends a read when it has a place. {@code send} gets the rest of the timeout. */
+    <T> T read(long timeoutNanos, LongFunction<CompletableFuture<T>> send) {
+        long leftNanos = awaitWhileOthersSucceed(timeoutNanos,
+                nanos -> turns.reads.tryAcquire(nanos, TimeUnit.NANOSECONDS), () -> turns.readNanos);
+        try {
+            T answer = Client.awaitBriefly(send.apply(leftNanos), false);
+            turns.readNanos = client.time().nanos();
+            return answer;
+        } finally {
+            turns.reads.release();
+        }
+    }
+
     private boolean hasTurn(Set<String> wanted) {
         return turn != null && !turn.isOver() && keys.containsAll(wanted);
     }
@@ -113,24 +133,37 @@ final class Update {
             return client.callNanos();
         }
         client.link().track(next.begun); // a closed client ends no turn in time
-        long countedFromNanos = client.time().nanos();
-        for (boolean hasBegun = false; !hasBegun;) {
-            long waitNanos = client.callNanos() - (client.time().nanos() - countedFromNanos);
-            if (waitNanos <= 0) {
-                throw new CoordinationException(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER,
-                        """
-                                the update has waited for its turn, and no earlier update of its keys has succeeded in \
-                                time; nothing was stored. Check the cluster with synodctl status, and try again""");
-            }
-            hasBegun = await(next, waitNanos);
-            long excusedNanos = Math.max(0, next.progressNanos() - countedFromNanos);
-            countedFromNanos += excusedNanos;
-            beganNanos += excusedNanos;
-        }
-        return Math.max(1, client.callNanos() - (client.time().nanos() - countedFromNanos));
+        return awaitWhileOthersSucceed(client.callNanos(), nanos -> hasBegun(next, nanos),
+                next::progressNanos);
     }
 
-    private static boolean await(Turns.Turn turn, long nanos) {
+    /** Counts only the time since the last progress of those ahead, and returns the rest of the timeout. */
+    private long awaitWhileOthersSucceed(long timeoutNanos, Wait wait, LongSupplier progressNanos) {
+        long countedFromNanos = client.time().nanos();
+        for (long leftNanos = timeoutNanos; leftNanos > 0;) {
+            boolean isOver;
+            try {
+                isOver = wait.endsWithin(leftNanos);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new CoordinationException(Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED,
+                        "the calling thread was interrupted before its turn; nothing was stored", false, 0, 0,
+                        interrupted);
+            }
+            long excusedNanos = Math.max(0, progressNanos.getAsLong() - countedFromNanos);
+            countedFromNanos += excusedNanos;
+            beganNanos += excusedNanos;
+            leftNanos = timeoutNanos - (client.time().nanos() - countedFromNanos);
+            if (isOver) {
+                return Math.max(1, leftNanos);
+            }
+        }
+        throw new CoordinationException(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, """
+                the update has waited for its turn, and no earlier update has succeeded in time; nothing was \
+                stored. Check the cluster with synodctl status, and try again""");
+    }
+
+    private static boolean hasBegun(Turns.Turn turn, long nanos) throws InterruptedException {
         try {
             turn.begun.get(nanos, TimeUnit.NANOSECONDS);
             return true;
@@ -138,11 +171,6 @@ final class Update {
             return false;
         } catch (ExecutionException closed) {
             throw HoldStreams.clientClosed();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new CoordinationException(Status.Code.CANCELLED, ErrorReason.ERROR_REASON_UNSPECIFIED,
-                    "the calling thread was interrupted before its turn; nothing was stored", false, 0, 0,
-                    interrupted);
         }
     }
 

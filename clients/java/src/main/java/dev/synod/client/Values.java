@@ -229,8 +229,7 @@ public final class Values {
         checked(key);
         List<Fence> tokens = fences.now();
         return Update.repeat(client(), coordination.turns(), update -> {
-            GetValueResponse current = Client.awaitBriefly(
-                    read(key, ReadLevel.linearizable(), 0, update.takeTurnToRead(key)), false);
+            GetValueResponse current = readFor(update, key, 0, update.takeTurnToRead(key));
             Value next = Objects.requireNonNull(change.apply(valueOf(current)),
                     "the function of the update has returned null; to delete a key, use transact");
             try {
@@ -258,7 +257,8 @@ public final class Values {
         Objects.requireNonNull(function, "the function is null");
         var fixed = new Fences(fences.now(), List.of());
         return Update.repeat(client(), coordination.turns(),
-                update -> new Transaction(client().namespace(), this::readAt)
+                update -> new Transaction(client().namespace(),
+                        (key, revision) -> readFor(update, key, revision, client().callNanos()))
                         .attempt(function, update, new Commit(coordination, fixed), !fixed.isEmpty()));
     }
 
@@ -369,9 +369,9 @@ public final class Values {
                         : Optional.empty());
     }
 
-    private GetValueResponse readAt(String key, long revision) {
-        return Client.awaitBriefly(read(key, ReadLevel.linearizable(), revision, client().callNanos()),
-                false);
+    private GetValueResponse readFor(Update update, String key, long revision, long timeoutNanos) {
+        return update.read(timeoutNanos,
+                leftNanos -> read(key, ReadLevel.linearizable(), revision, leftNanos));
     }
 
     private CompletableFuture<GetValueResponse> read(

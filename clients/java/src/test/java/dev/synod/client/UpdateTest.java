@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -129,6 +131,21 @@ class UpdateTest {
                     });
             assertThat(sidecar.get.requests()).isEmpty();
         }
+    }
+
+    @Test
+    void theReadOfATransactionWaitsForAPlaceAndOtherReadsDoNot() throws Exception {
+        Semaphore places = coordination.turns().reads;
+        places.acquire(Turns.READS_MAX);
+        var waiting = CompletableFuture.supplyAsync(() -> values.transact(tx -> tx.get("a")));
+        await().until(places::hasQueuedThreads);
+
+        values.get("b");
+        places.release();
+
+        assertThat(waiting.get(1, TimeUnit.MINUTES)).isEmpty();
+        assertThat(sidecar.get.requests()).map(GetValueRequest::getKey).containsExactly("b", "a");
+        assertThat(places.availablePermits()).isOne();
     }
 
     @Test
