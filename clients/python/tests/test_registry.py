@@ -101,11 +101,26 @@ def test_with_asyncio_on_change_runs_on_the_event_loop(synod):
             await views.put((threading.current_thread(), {key: value.data for key, value in values.items()}))
 
         with await synod.cache_async("", on_change=on_change):
+            seen = [await views.get()]
             async with await synod.register_async("k", "1") as registration:
+                seen.append(await views.get())
                 await registration.set_async("2")
-            return [await views.get() for _ in range(4)]
+                seen.append(await views.get())
+            return [*seen, await views.get()]
 
     assert asyncio.run(main()) == [(threading.current_thread(), each) for each in ({}, {"k": b"1"}, {"k": b"2"}, {})]
+
+
+def test_a_blocked_on_change_does_not_delay_the_cache_and_then_gets_the_newest_view(synod):
+    seen, go_on = [], threading.Event()
+    with synod.cache("", on_change=lambda values: (seen.append(sorted(values)), go_on.wait(PATIENCE))) as cache:
+        synod.put("a", "")
+        synod.put("b", "")
+        until(lambda: seen and cache.get("b") and cache.is_current)
+        assert seen == [[]]
+        go_on.set()
+        until(lambda: len(seen) > 1)
+        assert seen == [[], ["a", "b"]]
 
 
 def test_changes_fail_if_the_cluster_was_created_again(synod, monkeypatch):

@@ -8,6 +8,7 @@ import inspect
 import math
 from collections.abc import Callable, Mapping
 from contextlib import closing
+from functools import partial
 from types import MappingProxyType
 
 from ._arguments import checked_key, require, require_function
@@ -18,7 +19,7 @@ from ._watch import Value, follow, views
 
 OnChange = Callable[[Mapping[str, Value]], object]
 _PAUSE_SECONDS = 1
-# A watch has a message at least every second. Without one, the sidecar hangs, or on_change does.
+# A watch has a message at least every second. Without one, the sidecar hangs.
 _CURRENT_SECONDS = 5
 
 
@@ -37,7 +38,7 @@ class Cache(ProcessBound):
         self._values: Mapping[str, Value] | None = None
         self._current_until = -math.inf
         self._error: SynodError | None = None
-        self._is_answered = False  # on_change has got the first values, or the watch was refused
+        self._is_answered = False  # it has the first values, or the watch was refused
 
     @property
     def values(self) -> Mapping[str, Value]:
@@ -96,7 +97,7 @@ class Cache(ProcessBound):
     def _until(self, deadline: float) -> float:
         return 0 if self._why_over() else min(deadline - now(), _PAUSE_SECONDS)
 
-    # For the thread.
+    # For the thread that follows the cluster.
 
     def _run(self) -> None:
         while not self._why_over():
@@ -127,18 +128,23 @@ class Cache(ProcessBound):
                 if step or (step is not None and previous is not None and not self._error):
                     self._current_until, self._error = now() + _CURRENT_SECONDS, None
                 if self._values is not None and self._values is not previous:
-                    self._report(self._values)
+                    if previous is None and self._on_change:
+                        start_thread("synod-on-change", partial(self._report_all, self._on_change, self._values))
                     self._is_answered = True
                     self._changes.notify()
 
     def _interrupt(self, error: SynodError) -> None:
         self._current_until, self._error = -math.inf, error
 
-    def _report(self, values: Mapping[str, Value]) -> None:
-        """Waits for on_change, so that no views pile up."""
-        if not (on_change := self._on_change):
-            return
+    # For the thread of on_change, which may fall behind, and then skips views.
 
+    def _report_all(self, on_change: OnChange, values: Mapping[str, Value] | None) -> None:
+        while values is not None and not self._why_over():
+            self._report(on_change, values)
+            self._changes.wait(lambda: self._until(math.inf) if self._values is values else 0)  # noqa: B023
+            values = self._values
+
+    def _report(self, on_change: OnChange, values: Mapping[str, Value]) -> None:
         async def on_loop() -> None:
             if not self._why_over() and inspect.isawaitable(result := on_change(values)):
                 await result

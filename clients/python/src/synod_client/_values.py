@@ -61,7 +61,8 @@ class ValueCalls(Calls):
     def cache(self, prefix: str, *, on_change: OnChange | None = None) -> Cache:
         """Reads all values under a prefix, and keeps them current in the background, until it is closed.
 
-        The thread of the cache calls `on_change` with each new state of `values`, also the first.
+        A thread calls `on_change` with the first state of `values`, and then with the newest one after each change. A
+        slow `on_change` skips states, and does not delay the cache.
         """
         return run_blocking(Cache(self, prefix, on_change)._start(Caller(self, blocking=True)))
 
