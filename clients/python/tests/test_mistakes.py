@@ -130,13 +130,13 @@ def test_a_candidate_stands_for_the_leadership_that_it_has_when_the_call_begins(
 @pytest.mark.parametrize(
     ("write", "maybe_applied"),
     [
-        (lambda synod: synod.put_async("k", ""), False),
+        (lambda synod: synod.put_async("k", ""), True),
         (lambda synod: asyncio.create_task(synod.put_async("k", "")), True),
         (lambda synod: asyncio.to_thread(synod.put, "k", ""), True),
         (lambda synod: asyncio.to_thread(synod.get, "k"), False),
     ],
 )
-def test_a_cancelled_block_reports_a_write_unless_its_own_task_got_the_answer(synod, write, maybe_applied):
+def test_a_cancelled_block_reports_whether_it_has_written(synod, write, maybe_applied):
     async def main():
         async with synod.lock("outer"), synod.lock("inner"):
             await write(synod)
@@ -146,6 +146,19 @@ def test_a_cancelled_block_reports_a_write_unless_its_own_task_got_the_answer(sy
     with pytest.raises(LockLost) as raised:
         asyncio.run(main())
     assert raised.value.maybe_applied == maybe_applied
+
+
+def test_a_loss_reports_an_earlier_write_of_its_block_and_a_refusal_does_not(synod):
+    def block(then):
+        with synod.lock("a") as hold:
+            synod.put("k", "")
+            then(hold)
+
+    with pytest.raises(SynodError) as refused:
+        block(lambda hold: synod.put("k", "", if_revision=0))
+    with pytest.raises(LockLost) as lost:
+        block(lambda hold: (break_lock(synod, "a"), hold.lost.wait(PATIENCE)))
+    assert (refused.value.maybe_applied, lost.value.maybe_applied) == (False, True)
 
 
 def test_a_loss_that_hides_the_answer_to_a_write_says_so(synod):

@@ -50,8 +50,7 @@ class Claim:
         self.finish_within = 0.0
         self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
         self.writes: set[object] = set()  # the calls of its block that are under way, and may write
-        self.has_unanswered_write = False
-        self.wrote_elsewhere = False  # in another task or thread, whose result the block may not have seen
+        self.has_written = False  # such a call has succeeded, or its outcome is unknown
         self.is_registration = False  # its key must stay after a loss, until the next claim has bound it
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None

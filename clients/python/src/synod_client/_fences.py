@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Iterable
 from typing import Any
 
@@ -65,19 +64,9 @@ class Write:
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         for claim in self._blocks:
-            if self.sent and error is None:
-                if claim.block and claim.block.task and claim.block.task is not _current_task():
-                    claim.wrote_elsewhere = True
-            elif self.sent and (not isinstance(error, SynodError) or error.maybe_applied):
-                claim.has_unanswered_write = True
+            if self.sent and (not isinstance(error, SynodError) or error.maybe_applied):
+                claim.has_written = True
             claim.writes.discard(self)
-
-
-def _current_task() -> object:
-    try:
-        return asyncio.current_task()
-    except RuntimeError:  # this thread has no event loop
-        return None
 
 
 def _is_fence(given: object) -> bool:

@@ -193,12 +193,11 @@ class Hold(ProcessBound):
         __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
 
     def _report_writes(self, error: BaseException | None) -> bool:
-        """Returns whether the block ends without knowing the outcome of a write, and lets its error say so."""
-        claim = self._claim
-        unknown = bool(claim.writes or claim.has_unanswered_write or (self._cancellations and claim.wrote_elsewhere))
-        if unknown and isinstance(error, SynodError):
-            error.maybe_applied = True
-        return unknown
+        """Returns whether the block may have written. If a loss or a close ends it, that error says so."""
+        maybe_applied = bool(self._claim.writes or self._claim.has_written)
+        if isinstance(error, SynodError) and (isinstance(error, LockLost) or error.reason == "CLIENT_CLOSED"):
+            error.maybe_applied |= maybe_applied
+        return maybe_applied
 
     def _raise_loss(self, maybe_applied: bool) -> None:
         if loss := copy.copy(self._claim.error):  # the blocks of a candidate share theirs
