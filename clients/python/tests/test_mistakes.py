@@ -226,6 +226,17 @@ def test_different_sets_queue_in_the_client_by_their_first_name(synod):
     asyncio.run(main())
 
 
+def test_shared_sets_that_wait_do_not_delay_another_one_with_their_first_name(synod):
+    async def main():
+        async with synod.lock("busy"):
+            crowd = [asyncio.create_task(synod.lock_all(["a", "busy"], shared=True).acquire_async()) for _ in range(8)]
+            await asyncio.sleep(0)
+            async with synod.lock_all(["a", "free"], shared=True, wait=PATIENCE):
+                assert not any(each.done() for each in crowd)
+
+    asyncio.run(main())
+
+
 def test_a_crowd_of_waiters_leaves_room_for_other_kinds_of_holds(synod, monkeypatch):
     for name, limit in (("_CLAIMS_MAX", 12), ("_RESERVED_CLAIMS", 6), ("_CROWD_MIN", 2)):
         monkeypatch.setattr(_stream, name, limit)

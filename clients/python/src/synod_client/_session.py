@@ -547,8 +547,12 @@ def _until_stored(claim: Claim, deadline: float) -> float:
 
 
 def _queue_of(claim: Claim) -> object:
-    """A claim that tries only once must not stand behind claims that wait. A set waits for its first lock first."""
-    name = claim.request["locks"]["names"][0] if claim.kind == "locks" else claim.name
+    """A claim that tries only once must not stand behind claims that wait.
+
+    Exclusive sets with the same first lock wait for each other. Shared ones do not.
+    """
+    is_exclusive_set = claim.kind == "locks" and not claim.request["shared"]
+    name = claim.request["locks"]["names"][0] if is_exclusive_set else claim.name
     return name, claim.kind, claim.wait == 0
 
 
