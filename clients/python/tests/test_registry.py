@@ -136,6 +136,19 @@ def test_changes_fail_if_the_cluster_was_created_again(synod, monkeypatch):
     assert not list(clusters)
 
 
+def test_a_start_in_the_future_fails_batches_and_is_a_warning_for_changes(synod, caplog):
+    start = synod.put("k", "") + 2
+    with pytest.raises(SynodError) as raised:
+        next(synod.batches(from_revision=start))
+    assert raised.value.reason == "REVISION_FUTURE"
+    with ThreadPoolExecutor() as pool, Client() as client:
+        first = pool.submit(next, client.changes(from_revision=start))
+        until(lambda: "would be skipped" in caplog.text)
+        synod.put("k", "")
+        synod.put("k", "")
+        assert first.result(PATIENCE).revision == start
+
+
 @pytest.mark.parametrize("start", ["", "from gevent import monkey; monkey.patch_all()"])
 def test_a_forked_child_inherits_no_registration_cache_or_turn(synod, start):
     run(f"""{start}
