@@ -50,6 +50,37 @@ def test_a_refused_value_leaves_the_previous_one_bound_and_is_tried_again():
         assert script.requests.get(timeout=PATIENCE) == {"drop": {"id": first}}
 
 
+def test_set_reports_the_last_refusal_at_its_timeout(monkeypatch):
+    script = Script(boundKeys=True)
+    with ThreadPoolExecutor() as pool, script.client as client:
+        registering = pool.submit(client.register, "k", "1")
+        script.grant(script.hold())
+        registration = registering.result(PATIENCE)
+        pool.submit(registration.set, "2")
+        script.end(script.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
+        script.hold()
+        monkeypatch.setattr(client._session().sidecar, "timeout", 0.1)
+        with pytest.raises(SynodError) as raised:
+            registration.set("3")
+        assert (raised.value.reason, raised.value.maybe_applied) == ("OVERLOADED", True)
+
+
+@pytest.mark.parametrize("is_cut_off", [False, True])
+def test_a_replaced_process_leaves_the_key_alone_until_it_is_free(synod, caplog, is_cut_off):
+    proxy = Proxy()
+    with Client(proxy.endpoint) as client, client.register("k", "old") as old:
+        if is_cut_off:
+            proxy.down = True
+            proxy.cut()
+        with synod.register("k", "new"):
+            proxy.down = False
+            until(lambda: "waits until it is free" in caplog.text)
+            old.set("draining")
+            assert (synod.get("k").data, old.is_registered) == (b"new", False)
+        until(lambda: old.is_registered)
+        assert synod.get("k").data == b"draining"
+
+
 def test_a_key_that_is_replaced_before_its_grant_is_no_error():
     script = Script(boundKeys=True)
     with ThreadPoolExecutor() as pool, script.client as client:

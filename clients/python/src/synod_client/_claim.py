@@ -51,7 +51,8 @@ class Claim:
         self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
         self.writes: set[object] = set()  # the calls of its block that are under way, and may write
         self.has_written = False  # such a call has succeeded, or its outcome is unknown
-        self.is_registration = False  # its key must stay after a loss, until the next claim has bound it
+        # Of a registration: whether its put may be sent now, in the session with this number and key.
+        self.admit: Callable[[int, int], bool] | None = None
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -69,6 +70,11 @@ class Claim:
     @property
     def is_job(self) -> bool:
         return self.kind == "job"
+
+    @property
+    def is_registration(self) -> bool:
+        """Whether its key must stay after a loss, until the next claim has bound it."""
+        return self.admit is not None
 
     @property
     def is_assigned(self) -> bool:

@@ -4,24 +4,24 @@ from __future__ import annotations
 
 import copy
 import math
+from collections import deque
 from collections.abc import Callable, Iterator
 from functools import partial
 
 from ._arguments import key_request
 from ._calls import Async, Caller, Calls, run_blocking, takes_arguments_at_once
 from ._claim import Claim
-from ._errors import ProcessBound, SynodError, closed, forked, log
+from ._errors import ProcessBound, SynodError, closed, forked, is_temporary, log
 from ._fences import Fences, Write
 from ._hold import Hold
-from ._sidecar import Message
-from ._transaction import to_entry
+from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import Changes, now, start_thread
 
 _PAUSE_SECONDS = 1
 # The least time between two losses that are each followed by a put.
 _REPEAT_SECONDS = 0.25
-# A read that hangs would delay set().
-_READ_SECONDS = 5
+_READ_SECONDS_MAX = 5
+_OWN_SESSIONS_MAX = 64
 _OVERWRITTEN = ("REPLACED", "DELETED")
 
 
@@ -37,9 +37,10 @@ class Registration(ProcessBound):
         return self._binder.is_registered()
 
     def set(self, value: bytes | str) -> None:
-        """Changes the value without a gap, and takes the key back from another writer. Returns when it is stored.
+        """Changes the value without a gap. Returns when it is stored.
 
-        After a timeout or a refusal, the registration keeps trying to store this value.
+        After a timeout or a refusal, the registration keeps trying to store this value. While another process has the
+        key, it only records the value, which is stored when the key is free again.
         """
         run_blocking(self._binder.set(key_request(self._binder.key, value), blocking=True))
 
@@ -80,7 +81,11 @@ class Binder:
         self.changes = Changes()
         self._wanted = request
         self._closed = False
+        # The number and the key of each session to which it may have bound the key. The session adds them.
+        self._own_sessions: deque[tuple[int, int]] = deque(maxlen=_OWN_SESSIONS_MAX)
         # Set by the thread:
+        self._free_until = math.inf  # how long the last read allows a put; the first put needs no read
+        self._stands_by = False
         self._round = 0  # counts the requests
         self._answer: tuple[int, Message, SynodError | None] = (0, request, None)  # to the last one that has ended
         self._bound = self._next = self._new_hold(request, None)  # they differ while it binds again
@@ -97,6 +102,7 @@ class Binder:
                 await Caller(self._calls, blocking).wait(self.changes, hold._ask(object()))
                 if _reason(hold) not in _OVERWRITTEN:  # otherwise it was bound, if only for a moment
                     hold._outcome()
+            self._free_until = -math.inf
             start_thread("synod-registration", self._run)
             return Registration(self)
         except BaseException:
@@ -127,11 +133,14 @@ class Binder:
                 return number > started or answered is request
 
             caller = Caller(self._calls, blocking)
-            await caller.wait(self.changes, lambda: 0 if is_answered() else self._until(deadline))
+            await caller.wait(self.changes, lambda: 0 if is_answered() or self._stands_by else self._until(deadline))
             if is_answered():
                 error = self._answer[2]
+            elif self._stands_by:
+                error = self._why_over()
             else:
-                error = self._why_over() or self._session.outage() or self._session.sidecar.unavailable("timed out")
+                cause = self._why_over() or self._session.outage() or self._next._claim.refusal
+                error = cause or self._session.sidecar.unavailable("timed out")
             if error := copy.copy(error):
                 error.maybe_applied = True
                 raise error
@@ -156,8 +165,19 @@ class Binder:
 
     def _new_hold(self, request: Message, wait: float | None) -> Hold:
         claim = Claim(self.key, request, wait, self.changes)
-        claim.is_registration = claim.reported = True  # the binder logs its losses
+        claim.admit, claim.reported = self._admit, True  # the binder logs its losses
         return Hold(lambda: self._session, claim)
+
+    def _may_put(self) -> bool:
+        """After a loss, another process may have the key, so a read comes first."""
+        return now() < self._free_until or self._bound.held
+
+    def _admit(self, number: int, key: int) -> bool:
+        if not self._may_put():
+            return False
+        if (number, key) not in self._own_sessions:
+            self._own_sessions.append((number, key))
+        return True
 
     # For the thread. Under gevent it survives a fork, so each of its waits ends in a child.
 
@@ -165,8 +185,8 @@ class Binder:
         try:
             while not self._is_over():
                 self._await_need()
-                if not self._is_over():
-                    self._bind()
+                while not self._is_over() and not self._bind():
+                    self._stand_by()
         finally:
             self.close()  # the application may have seen the previous hold
 
@@ -178,12 +198,10 @@ class Binder:
             return
         claim = self._bound._claim
         self.changes.wait(lambda: min(claim.check(), self._until(math.inf)) if self._wanted is request else 0)
-        if self._wanted is not request or self._is_over():
-            return
-        if _reason(self._bound) == "REPLACED":
-            log.warning("Another write has replaced the key %r. This registration waits until it is free.", self.key)
-            self._bound._leave(None)
+        if _reason(self._bound) == "REPLACED" and not self._is_over():
             self._stand_by()
+            return
+        if self._wanted is not request or self._is_over():
             return
         previous, self._lost_at = self._lost_at, now()
         if self._lost_at > previous + _PAUSE_SECONDS:
@@ -192,25 +210,58 @@ class Binder:
             self._pause(now() + _REPEAT_SECONDS)
 
     def _stand_by(self) -> None:
-        sidecar, request = self._session.sidecar, {"namespace": self._calls._namespace, "key": self.key}
-        while self._pause(now() + _PAUSE_SECONDS):
+        """Returns when the key belongs to no session."""
+        log.warning("Another write has replaced the key %r. This registration waits until it is free.", self.key)
+        self._bound._leave(None)
+        self._stands_by, self._free_until = True, -math.inf
+        self.changes.notify()
+        while not self._is_over():
+            self.changes.wait(partial(self._until, now() + _PAUSE_SECONDS))
             try:
-                answer = sidecar.call_now("ValueService/GetValue", request, now() + _READ_SECONDS)
-                if not (answer["found"] and to_entry(answer["value"]).bound):
-                    return
+                if self._is_over() or not self._read_owner():
+                    break
             except SynodError as error:
                 self._log_once(error)
+        self._stands_by = False
 
-    def _bind(self) -> None:
+    def _read_owner(self) -> int:
+        """Returns the session to which the key is bound, or 0. A read that hangs must leave time for the next."""
+        request = {"namespace": self._calls._namespace, "key": self.key}
+        deadline = now() + min(max(self._session.ttl / 4, _PAUSE_SECONDS), _READ_SECONDS_MAX)
+        answer = self._session.sidecar.call_now("ValueService/GetValue", request, deadline)
+        return int(answer["value"]["boundSessionId"]) if answer["found"] else 0
+
+    def _is_taken(self, claim: Claim) -> bool:
+        """Reads the key, and lets the claim go on unless another process has it."""
+        try:
+            owner = self._read_owner()
+            if owner and not any(owner in each for each in self._own_sessions.copy()):
+                return True
+        except SynodError as error:  # without the right to read, it binds the key anyway
+            if is_temporary(error):
+                claim.refusal = error
+                return False
+        self._free_until = now() + _PAUSE_SECONDS
+        self._session.update(claim)
+        return False
+
+    def _bind(self) -> bool:
+        """Returns False if another process has the key."""
         self._round += 1
         request = self._wanted
         hold = self._next = self._new_hold(request, None)
         try:
-            self.changes.wait(partial(self._until_decided, hold._ask(object())))
+            seconds_left = hold._ask(object())
         except SynodError:  # the client is closed
-            return
+            return True
+        while not self._is_over() and seconds_left() > 0:
+            if not hold._claim.id and not self._may_put() and self._is_taken(hold._claim):
+                hold._leave(None)
+                self._next = self._bound
+                return False
+            self.changes.wait(partial(self._until_decided, seconds_left, now() + RETRY_SECONDS))
         if self._is_over():
-            return
+            return True
         is_stored = hold._claim.granted or _reason(hold) in _OVERWRITTEN
         refusal = None if is_stored else hold._claim.error
         if refusal:
@@ -224,15 +275,15 @@ class Binder:
             previous._leave(None)  # its deletion is conditional, and so has no effect now
         self._answer = self._round, request, refusal
         self.changes.notify()
+        return True
 
-    def _until_decided(self, seconds_left: Callable[[], float]) -> float:
-        return min(seconds_left(), self._until(math.inf))
+    def _until_decided(self, seconds_left: Callable[[], float], deadline: float) -> float:
+        return min(seconds_left(), self._until(deadline))
 
-    def _pause(self, deadline: float) -> bool:
-        """Returns whether it has lasted until the deadline. A new value ends it."""
+    def _pause(self, deadline: float) -> None:
+        """A new value ends it."""
         request = self._answer[1]
         self.changes.wait(lambda: self._until(deadline) if self._wanted is request else 0)
-        return self._wanted is request and not self._is_over()
 
     def _log_once(self, error: SynodError) -> None:
         if error.reason != self._logged and not self._is_over():

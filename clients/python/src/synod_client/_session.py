@@ -267,6 +267,8 @@ class Session:
             return False
         if claim.is_registration and not stream.guarantee.left():
             return False  # a put that hangs in this session could replace the put of the next one
+        if claim.admit and not claim.admit(stream.number, stream.key):
+            return False
         if not stream.has_room_for(claim):
             text = "This client is at or near its limit of 4096 holds and waits. Release some."
             claim.refusal = SynodError(text, "CONNECTION_LIMIT")
@@ -361,6 +363,7 @@ class Session:
             stream.has_lock_sets = message["opened"].get("lockSets", False)
             stream.has_bound_keys = message["opened"].get("boundKeys", False)
             stream.has_group_times = message["opened"].get("groupTimes", False)
+            stream.number = int(message["opened"].get("sessionNumber", 0))
             stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
             self._sweep()
         elif pong := message.get("pong"):

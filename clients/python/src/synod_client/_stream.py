@@ -29,6 +29,7 @@ class Stream:
         self._crowds: defaultdict[object, set[Claim]] = defaultdict(set)  # claims that wait, and keys
         self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
         self.has_lock_sets = self.has_bound_keys = self.has_group_times = False
+        self.number = 0
         self.key = 0  # secret; a sidecar of 0.3.0 sends none
         self.unanswered_pings = 0
         self.unsent = bytearray()
