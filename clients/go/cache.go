@@ -18,7 +18,8 @@ type Cache struct {
 	onChange func(map[string]Value)
 	life     context.Context
 	stop     context.CancelCauseFunc
-	first    chan error // gets the outcome of the first read
+	first    chan error            // gets the outcome of the first read
+	unseen   chan map[string]Value // has the newest snapshot, until onChange gets it
 	snapshot atomic.Pointer[map[string]Value]
 	current  atomic.Bool
 }
@@ -26,10 +27,11 @@ type Cache struct {
 // Cache returns when it has read all keys with a prefix, or fails as [Client.List] does. The context only limits
 // this call.
 //
-// onChange may be nil. It gets each new snapshot, also the first, in the goroutine of the cache, which does not
-// advance meanwhile. Its panic is logged.
+// onChange may be nil. It gets the first snapshot, and then the newest one after each change, in a goroutine of its
+// own. If it is slow, it skips snapshots, and does not delay the cache. Its panic is logged.
 func (c *Client) Cache(ctx context.Context, prefix string, onChange func(values map[string]Value)) (*Cache, error) {
-	k := &Cache{client: c, prefix: prefix, onChange: onChange, first: make(chan error, 1)}
+	k := &Cache{client: c, prefix: prefix, onChange: onChange, first: make(chan error, 1),
+		unseen: make(chan map[string]Value, 1)}
 	k.life, k.stop = c.bound(context.Background())
 	go k.follow()
 	var err error
@@ -62,13 +64,27 @@ func (k *Cache) show(view map[string]Value) bool {
 	wasCurrent := k.current.Swap(true)
 	if previous == nil {
 		k.first <- nil
-	} else if !wasCurrent && maps.EqualFunc(*previous, view, Value.equals) {
-		return true // nothing has changed during the outage
-	}
-	if k.onChange != nil && !k.isClosed() {
-		k.notify(view)
+		if k.onChange != nil {
+			go k.notifyAll(view)
+		}
+	} else if wasCurrent || !maps.EqualFunc(*previous, view, Value.equals) { // an outage may have changed nothing
+		select {
+		case <-k.unseen:
+		default:
+		}
+		k.unseen <- view // this is the only sender, so there is room
 	}
 	return true
+}
+
+func (k *Cache) notifyAll(view map[string]Value) {
+	for !k.isClosed() {
+		k.notify(view)
+		select {
+		case view = <-k.unseen:
+		case <-k.life.Done():
+		}
+	}
 }
 
 func (k *Cache) notify(view map[string]Value) {

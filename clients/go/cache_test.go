@@ -13,6 +13,22 @@ import (
 func testCaches(t *testing.T, sidecar *synodtest.Sidecar) {
 	ctx, direct := t.Context(), sidecar.Client(t)
 
+	t.Run("a blocked function does not delay the cache, and then gets the newest snapshot", func(t *testing.T) {
+		sizes := make(chan int)
+		cache := must(direct.Cache(ctx, "slow/", func(values map[string]synod.Value) { sizes <- len(values) }))
+		defer cache.Close()
+		for _, key := range []string{"slow/a", "slow/b", "slow/c"} {
+			must(direct.Put(ctx, key, nil))
+		}
+		eventually(func() bool { return len(must(cache.Values())) == 3 && cache.IsCurrent() })
+		equal(t, <-sizes, 0)
+		size := <-sizes
+		if size == 2 { // readers see a snapshot just before the function can
+			size = <-sizes
+		}
+		equal(t, size, 3)
+	})
+
 	t.Run("a cache outlasts the panic of its function, an outage and a refusal", func(t *testing.T) {
 		p, log, token := startProxy(t, sidecar), &logLines{}, filepath.Join(t.TempDir(), "token")
 		is(t, os.WriteFile(token, nil, 0o600), nil)
