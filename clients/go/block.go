@@ -15,8 +15,8 @@ type block struct{ cancel context.CancelCauseFunc }
 
 // WithLock runs work under a lock, and releases the lock when work has returned or panicked. The context of
 // work ends before that. A loss or [Client.Close] cancels it, and the error then is [ErrLockLost], joined with
-// the error of work. If that or the end of the context interrupts work while the outcome of one of its writes is
-// unknown, the [Error] has MaybeApplied, whatever work has returned.
+// the error of work. That [Error] has MaybeApplied if any write of work has succeeded, is under way, or has an
+// unknown outcome.
 func (c *Client) WithLock(ctx context.Context, name string, work func(context.Context, *Hold) error,
 	options ...HoldOption) (err error) {
 	if work == nil {
@@ -51,18 +51,15 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 	if err != nil {
 		return err
 	}
-	unknownBefore := h.writes.unknown.Load()
+	before := h.writes.counts()
 	err = work(ctx, h)
-	if err = withLoss(err, h.EnsureHeld()); ctx.Err() != nil {
-		return h.writes.explain(ctx, err, unknownBefore)
-	}
-	return err
+	return h.writes.explain(ctx, withLoss(err, h.EnsureHeld()), before)
 }
 
 // releaseAfter releases a hold after its only block, and adds a loss to the error of that block.
 func (h *Hold) releaseAfter(err error) error {
 	if end := h.Release(); end != nil {
-		return h.writes.explain(h.ctx, withLoss(err, end), 0)
+		return h.writes.explain(h.ctx, withLoss(err, end), writeCounts{})
 	}
 	return err
 }

@@ -150,8 +150,15 @@ func testMistakes(t *testing.T, sidecar *synodtest.Sidecar) {
 				return nil
 			})
 			is(t, err, synod.ErrLockLost)
-			isMaybeApplied(t, err, !isAnswered)
+			isMaybeApplied(t, err, true)
 		}
+		err = c.WithLock(ctx, "e", func(work context.Context, _ *synod.Hold) error {
+			p.setDown(false)
+			<-work.Done()
+			return nil
+		})
+		is(t, err, synod.ErrLockLost)
+		isMaybeApplied(t, err, false)
 	})
 
 	t.Run("watches that do not read hinder no call", func(t *testing.T) {

@@ -10,9 +10,14 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// writes counts the writes of a hold whose outcome the program may not know. A write belongs to a hold if it has
-// the context of the hold or of one of its blocks, or if the hold is its fence.
-type writes struct{ running, unknown atomic.Int64 }
+// writes counts the writes of a hold. A write belongs to a hold if it has the context of the hold or of one of its
+// blocks, or if the hold is its fence.
+type writes struct{ running, stored, unknown atomic.Int64 }
+
+// writeCounts has the ended writes of a hold at one moment.
+type writeCounts struct{ stored, unknown int64 }
+
+func (w *writes) counts() writeCounts { return writeCounts{w.stored.Load(), w.unknown.Load()} }
 
 // writesKey finds the counters of all enclosing holds in a context.
 type writesKey struct{}
@@ -37,7 +42,9 @@ func counted(ctx context.Context, write func() error) error {
 	}
 	err := write()
 	for _, w := range all {
-		if maybeApplied(err) {
+		if err == nil {
+			w.stored.Add(1)
+		} else if maybeApplied(err) {
 			w.unknown.Add(1)
 		}
 		w.running.Add(-1)
@@ -50,10 +57,13 @@ func maybeApplied(err error) bool {
 	return errors.As(err, &failure) && failure.MaybeApplied
 }
 
-// explain gives MaybeApplied to the error of an interrupted block, whose work may have dropped the error of its
-// write. unknownBefore is the count from the beginning of the block.
-func (w *writes) explain(ctx context.Context, err error, unknownBefore int64) error {
-	if err == nil || maybeApplied(err) || w.running.Load() == 0 && w.unknown.Load() == unknownBefore {
+// explain gives MaybeApplied to a loss or a close that ends a block, if the block may have written. If the program
+// itself has ended the context, only an unknown outcome counts, because programs compare that error with ==.
+func (w *writes) explain(ctx context.Context, err error, before writeCounts) error {
+	isRunning, after := w.running.Load() > 0, w.counts()
+	isUnknown, isLoss := isRunning || after.unknown > before.unknown, errors.Is(err, ErrLockLost) || errors.Is(err, ErrClosed)
+	mayHaveWritten := isUnknown && (isLoss || ctx.Err() != nil) || isLoss && after.stored > before.stored
+	if err == nil || maybeApplied(err) || !mayHaveWritten {
 		return err
 	}
 	first := &Error{Code: status.FromContextError(ctx.Err()).Code(), Reason: "CANCELLED"}
