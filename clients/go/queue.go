@@ -69,8 +69,8 @@ type claimQueue struct {
 // inTurn runs claim when it has a place. It returns false if the context ends or the wait is over first.
 func (q *claimQueues) inTurn(ctx context.Context, request *pb.HoldRequest_Hold, wait time.Duration, claim func()) bool {
 	kind := claimKind{claimRoom{reflect.TypeOf(request.Target), wait == 0}, nameOf(request), request.Permits, request.Shared}
-	if set := request.GetLocks().GetNames(); len(set) > 0 {
-		kind.name = set[0] // the sidecar takes this lock first, so all sets that begin with it wait for each other
+	if set := request.GetLocks().GetNames(); len(set) > 0 && !request.Shared {
+		kind.name = set[0] // the sidecar takes this lock first, so exclusive sets that begin with it wait for each other
 	}
 	if kind.triesOnce {
 		wait = unlimited // only the sidecar knows whether the lock is free

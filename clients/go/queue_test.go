@@ -34,6 +34,12 @@ func TestClaimsOfOneKindLeaveRoomForOthers(t *testing.T) {
 			t.Fatalf("the set %d does not queue by its first name", i)
 		}
 	}
+	for i := range claimsOfNameMax + 1 {
+		shared := set("hot", fmt.Sprint("other/", i))
+		if shared.Shared = true; !getsPlace(shared) {
+			t.Fatalf("the shared set %d waits for other sets", i)
+		}
+	}
 	if !getsPlace(keyRequest("key", nil)) || !getsPlace(set("cold", "other/0")) {
 		t.Fatal("an unrelated claim waits in the client")
 	}
