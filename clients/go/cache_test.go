@@ -29,6 +29,19 @@ func testCaches(t *testing.T, sidecar *synodtest.Sidecar) {
 		equal(t, size, 3)
 	})
 
+	t.Run("a start in the future fails Batches, and is a warning for Changes", func(t *testing.T) {
+		log := &logLines{}
+		c, start := sidecar.Client(t, log.option()), must(direct.Put(ctx, "future", nil))+1_000_000
+		for _, err := range c.Batches(ctx, "future", start) {
+			hasReason(t, err, "REVISION_FUTURE", "would be skipped")
+		}
+		brief, cancel := context.WithCancel(ctx)
+		go func() { log.await("would be skipped"); cancel() }()
+		for _, err := range c.Changes(brief, "future", start) {
+			is(t, err, context.Canceled)
+		}
+	})
+
 	t.Run("a cache outlasts the panic of its function, an outage and a refusal", func(t *testing.T) {
 		p, log, token := startProxy(t, sidecar), &logLines{}, filepath.Join(t.TempDir(), "token")
 		is(t, os.WriteFile(token, nil, 0o600), nil)

@@ -38,7 +38,7 @@ func TestChangesKeepTheirPlaceAndEndInAnotherCluster(t *testing.T) {
 		created := &pb.WatchValuesResponse_Created{ClusterId: cluster}
 		put := &pb.ValueEvent{Event: &pb.ValueEvent_Put{Put: &pb.KeyValue{ModRevision: revision}}}
 		changes := &pb.WatchValuesResponse_Changes{Events: []*pb.ValueEvent{put}}
-		return []*pb.WatchValuesResponse{{Message: &pb.WatchValuesResponse_Created_{Created: created}},
+		return []*pb.WatchValuesResponse{{Message: &pb.WatchValuesResponse_Created_{Created: created}, Revision: revision - 1},
 			{Message: &pb.WatchValuesResponse_Changes_{Changes: changes}, Revision: revision}}
 	}
 	sidecar := &breakingWatches{scripts: make(chan []*pb.WatchValuesResponse, 4), starts: make(chan int64, 4)}
