@@ -86,7 +86,10 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	ctx, cancel := c.limited(ctx, limit)
 	defer cancel()
 	wasBusy, mayBeStored := false, false
-	attempt := func(token string) error {
+	attempt := func(token string) (err error) {
+		if r, ok := ctx.Value(registrationKey{}).(*Registration); ok {
+			defer func() { r.noteRefusal(err) }()
+		}
 		s, err := c.open(ctx, token)
 		if err != nil {
 			return err
@@ -146,7 +149,7 @@ func (c *Client) whyNoTurn(ctx context.Context, name string, wait time.Duration)
 func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) (_ *Hold, err error) {
 	h := newHold(ctx, s, request)
 	if h.registration != nil {
-		if err := h.registration.admit(ctx, h); err != nil {
+		if err := h.registration.admit(ctx, h, request.BearerToken); err != nil {
 			return nil, err
 		}
 	}

@@ -9,12 +9,17 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"google.golang.org/grpc/codes"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
 const (
 	boundValueBytesMax = 4096
 	// registrationDelay is the pause after a refusal, and between the reads of a key that somebody else has.
 	registrationDelay = time.Second
+	ownSessionsMax    = 64
 )
 
 // Registration keeps a key bound to the session of its client, and binds it again after each loss.
@@ -28,9 +33,12 @@ type Registration struct {
 	done   chan struct{}
 
 	// claims has the last claim in each session to which the key may be bound. The end of such a session would delete
-	// the key, so it is kept until the key is bound elsewhere. Only keep uses these two fields.
-	claims map[*session]*Hold
-	logged string // the reason of the last refusal
+	// the key, so it is kept until the key is bound elsewhere. Only keep uses these fields.
+	claims   map[*session]*Hold
+	logged   string // the reason of the last refusal
+	hasBound bool   // at any time
+	// ownSessions has the number and the key of each of the last sessions in which it has tried to bind the key.
+	ownSessions [][2]int64
 
 	mu        sync.Mutex
 	data      []byte
@@ -38,6 +46,8 @@ type Registration struct {
 	wake      context.CancelFunc // starts it
 	hold      *Hold              // the last one that was granted, or nil
 	replacing bool               // whether the current attempt began while that hold was valid
+	standsBy  bool
+	refusal   *Error // why the current attempt has not succeeded yet, or nil
 }
 
 // binding is one attempt to bind the key.
@@ -106,7 +116,7 @@ func (r *Registration) keep() {
 		case end == nil: // the value has changed
 		case end.Reason == "REPLACED":
 			r.client.log().Warn("synod: another write has replaced a registered key; it returns when no other process has it", "key", r.key)
-			r.standBy(unchanged)
+			r.standBy()
 		case time.Since(lost) < 2*retryDelayMax:
 			pause(unchanged, delay)
 			lost, delay = time.Now(), longer(delay)
@@ -118,7 +128,7 @@ func (r *Registration) keep() {
 }
 
 // bind makes the next attempt. The context ends with the next Set or with the registration. changed is set if the
-// key was stored, but another write has ended the hold before its grant.
+// key was stored, but another write has ended the hold before its grant, or if another process has the key.
 func (r *Registration) bind() (attempt *binding, unchanged context.Context, changed *Error) {
 	r.mu.Lock()
 	if r.wake != nil {
@@ -126,12 +136,13 @@ func (r *Registration) bind() (attempt *binding, unchanged context.Context, chan
 	}
 	unchanged, r.wake = context.WithCancel(r.life)
 	attempt, r.next = r.next, &binding{done: make(chan struct{})}
-	r.replacing = r.hold != nil && r.hold.Held()
+	r.replacing, r.standsBy = r.isHeld(), false
 	request := keyRequest(r.key, r.data)
 	r.mu.Unlock()
 
 	h, err := r.client.hold(r.life, request, nil)
 	if err == nil || errors.As(err, &changed) && changed.isChange() {
+		r.hasBound = true
 		r.settle(h)
 		return attempt, unchanged, changed
 	}
@@ -144,7 +155,7 @@ func (r *Registration) bind() (attempt *binding, unchanged context.Context, chan
 
 // admit prepares the claim of a hold. It waits for the guarantee of the session, because a put that is sent into an
 // outage could arrive after that of the next session, and bind the key to a session that is about to be closed.
-func (r *Registration) admit(ctx context.Context, h *Hold) error {
+func (r *Registration) admit(ctx context.Context, h *Hold, token string) error {
 	s := h.session
 	if err := s.awaitGuarantee(ctx); err != nil {
 		return err
@@ -157,14 +168,53 @@ func (r *Registration) admit(ctx context.Context, h *Hold) error {
 	}
 	r.claims[s] = h
 	s.keepFor(r, true)
+	if r.hasBound && !r.isHeld() {
+		if err := r.checkOwner(withToken(ctx, token), s); err != nil {
+			return err
+		}
+	}
+	if id := [2]int64{s.number, s.key}; !slices.Contains(r.ownSessions, id) {
+		r.ownSessions = append(r.ownSessions[max(0, len(r.ownSessions)+1-ownSessionsMax):], id)
+	}
 	return nil
 }
+
+// checkOwner fails with REPLACED if another process has bound the key since the loss. It reads over the connection of
+// the session, because the others of the client may still be silent after an outage.
+func (r *Registration) checkOwner(ctx context.Context, s *session) error {
+	c := r.client
+	limited, cancel := context.WithTimeoutCause(ctx, min(max(c.ttl/4, registrationDelay), patience), c.silent())
+	defer cancel()
+	found, err := pb.NewValueServiceClient(s.conn).GetValue(limited, &pb.GetValueRequest{Namespace: c.namespace, Key: r.key})
+	if err != nil {
+		if failure := c.failure(limited, err); failure.isTemporary() || ctx.Err() != nil {
+			return failure.withMaybeApplied(false)
+		}
+		return nil // without the right to read, it binds the key anyway
+	}
+	owner := found.GetValue().GetBoundSessionId()
+	if owner == 0 || slices.ContainsFunc(r.ownSessions, func(id [2]int64) bool { return slices.Contains(id[:], owner) }) {
+		return nil
+	}
+	return &Error{Code: codes.Aborted, Reason: "REPLACED", Message: "another process has bound the key " + r.key}
+}
+
+// noteRefusal keeps the outcome of a claim for a Set that times out.
+func (r *Registration) noteRefusal(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !errors.As(err, &r.refusal) {
+		r.refusal = nil
+	}
+}
+
+func (r *Registration) isHeld() bool { return r.hold != nil && r.hold.Held() }
 
 // settle makes h the only hold; it may be nil. The previous one is dropped only now, which leaves a newer key alone.
 func (r *Registration) settle(h *Hold) {
 	r.mu.Lock()
 	previous := r.hold
-	r.hold, r.replacing = h, false
+	r.hold, r.replacing, r.refusal = h, false, nil
 	r.mu.Unlock()
 	if previous != nil && previous != h {
 		previous.session.locked(func() { previous.session.drop(previous) })
@@ -192,9 +242,14 @@ func (r *Registration) awaitLoss(ctx context.Context) *Error {
 	}
 }
 
-// standBy returns when the key belongs to no session, or the context ends.
-func (r *Registration) standBy(ctx context.Context) {
+// standBy returns when the key belongs to no session, or the registration is closed.
+func (r *Registration) standBy() {
+	ctx := r.life
 	r.settle(nil)
+	r.mu.Lock()
+	close(r.next.done) // a Set that waits has only recorded its value
+	r.next, r.standsBy = &binding{done: make(chan struct{})}, true
+	r.mu.Unlock()
 	for pause(ctx, registrationDelay) {
 		found, err := r.client.get(forWatch(ctx), r.key, 0)
 		if err == nil && found.GetValue().GetBoundSessionId() == 0 {
@@ -225,8 +280,9 @@ func (r *Registration) leave() {
 
 func (r *Registration) isClosed() bool { return r.life.Err() != nil || r.client.life.Err() != nil }
 
-// Set changes the value without a deletion, and returns when it is stored. It also takes the key back from another
-// process. After an error with MaybeApplied, such as the [Timeout], the registration keeps trying to store the value.
+// Set changes the value without a deletion, and returns when it is stored. After an error with MaybeApplied, such as
+// the [Timeout], the registration keeps trying to store the value. While another process has the key, Set only records
+// the value, which is stored when the key is free again.
 func (r *Registration) Set(ctx context.Context, data []byte) error {
 	c := r.client
 	if err := checkBoundSize(data); err != nil {
@@ -242,10 +298,13 @@ func (r *Registration) Set(ctx context.Context, data []byte) error {
 	defer cancel()
 	return counted(ctx, func() error {
 		r.mu.Lock()
-		attempt := r.next
+		attempt, standsBy := r.next, r.standsBy
 		r.data = bytes.Clone(data)
 		r.wake()
 		r.mu.Unlock()
+		if standsBy {
+			return nil
+		}
 		select {
 		case <-attempt.done:
 			if attempt.err == nil {
@@ -253,6 +312,11 @@ func (r *Registration) Set(ctx context.Context, data []byte) error {
 			}
 			return c.failure(ctx, attempt.err).withMaybeApplied(true)
 		case <-ctx.Done():
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			if r.refusal != nil && isLate(context.Cause(ctx)) {
+				return r.refusal.withMaybeApplied(true)
+			}
 			return c.failure(ctx, ctx.Err()).withMaybeApplied(true)
 		case <-r.life.Done():
 			return c.failure(r.life, r.life.Err()).withMaybeApplied(true)

@@ -61,15 +61,24 @@ func testRegistrations(t *testing.T, sidecar *synodtest.Sidecar) {
 		equal(t, log.count("synod"), 0)
 	})
 
-	t.Run("of two processes with one key, the last writer has it, and then the survivor", func(t *testing.T) {
-		first := must(client(t).Register(ctx, "shared", []byte("first")))
-		next := must(client(t).Register(ctx, "shared", []byte("next")))
-		eventually(func() bool { return !first.IsRegistered() })
-		is(t, first.Set(ctx, []byte("again")), nil)
-		eventually(func() bool { return !next.IsRegistered() })
-		equal(t, entry("shared").Version, 3)
-		is(t, first.Close(), nil)
-		eventually(next.IsRegistered)
-		equal(t, string(entry("shared").Data), "next")
-	})
+	for name, isCutOff := range map[string]bool{"connected": false, "cut-off": true} {
+		t.Run("a "+name+" process that was replaced leaves the key alone until it is free", func(t *testing.T) {
+			p, log := startProxy(t, sidecar), &logLines{}
+			old := must(client(t, synod.Endpoint(p.endpoint), log.option()).Register(ctx, name, []byte("old")))
+			if isCutOff {
+				p.setDown(true)
+			}
+			next := must(client(t).Register(ctx, name, []byte("new")))
+			if isCutOff {
+				p.setDown(false)
+			}
+			log.await("has replaced")
+			is(t, old.Set(ctx, []byte("draining")), nil)
+			equal(t, string(entry(name).Data), "new")
+			equal(t, old.IsRegistered(), false)
+			is(t, next.Close(), nil)
+			eventually(old.IsRegistered)
+			equal(t, string(entry(name).Data), "draining")
+		})
+	}
 }

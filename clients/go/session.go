@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
@@ -18,6 +19,7 @@ const pongDelayMax = 400 * time.Millisecond
 // session is the state of one stream of Hold. When it ends, all its holds are lost.
 type session struct {
 	client  *Client
+	conn    *grpc.ClientConn // of the stream
 	stream  pb.HoldService_HoldClient
 	wake    chan struct{} // has an element when the outbox may have one
 	opened  chan struct{}

@@ -65,6 +65,7 @@ func (s *session) run(token string) {
 
 func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn, late *time.Timer) (err error) {
 	c := s.client
+	s.conn = conn
 	if s.stream, err = pb.NewHoldServiceClient(conn).Hold(ctx); err != nil {
 		return err
 	}

@@ -1,0 +1,65 @@
+package synod
+
+import (
+	"errors"
+	"net"
+	"testing"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/protobuf/types/known/durationpb"
+
+	pb "synod.dev/synod.git/clients/go/coordinationv1"
+)
+
+// fullSidecar has memory only for the first hold of a session.
+type fullSidecar struct {
+	pb.UnimplementedHoldServiceServer
+}
+
+func (fullSidecar) Hold(stream pb.HoldService_HoldServer) error {
+	for {
+		request, err := stream.Recv()
+		if err != nil || request.GetClose() != nil {
+			return err
+		}
+		response, id := &pb.HoldResponse{}, request.GetHold().GetId()
+		switch {
+		case request.GetOpen() != nil:
+			response.Message = &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{BoundKeys: true}}
+		case request.GetPing() != nil:
+			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
+			response.Message = &pb.HoldResponse_Pong_{Pong: pong}
+		case id == 1:
+			response.Message = &pb.HoldResponse_Granted_{Granted: &pb.HoldResponse_Granted{Id: id, FencingToken: 1}}
+		default:
+			ended := &pb.HoldResponse_Ended{Id: id + request.GetDrop().GetId(), Reason: "OVERLOADED", Code: "RESOURCE_EXHAUSTED"}
+			response.Message = &pb.HoldResponse_Ended_{Ended: ended}
+		}
+		if err := stream.Send(response); err != nil {
+			return err
+		}
+	}
+}
+
+func TestSetReportsTheLastRefusalAtItsTimeout(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer()
+	pb.RegisterHoldServiceServer(server, fullSidecar{})
+	go func() { _ = server.Serve(listener) }()
+	defer server.Stop()
+	c := New(Endpoint(listener.Addr().String()), TokenFile(""), TTL(time.Hour), Timeout(2*time.Second))
+	defer c.Close()
+	r, err := c.Register(t.Context(), "k", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var failure *Error
+	if err := r.Set(t.Context(), nil); !errors.As(err, &failure) || failure.Reason != "OVERLOADED" || !failure.MaybeApplied {
+		t.Fatalf("got %#v, want the refusal of the sidecar", err)
+	}
+}
