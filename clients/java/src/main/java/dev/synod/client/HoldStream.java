@@ -120,6 +120,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
             fail(hold, tooOld(lacking.get()), CLOSED);
             return;
         }
+        hold.session = session;
         send(HoldRequest.newBuilder().setHold(hold.request.toBuilder().setId(hold.id)
                 .setJobControl(hold.isRun() && session.getJobControl())));
         hold.asked.complete(null);

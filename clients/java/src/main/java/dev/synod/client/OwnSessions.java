@@ -22,6 +22,11 @@ final class OwnSessions {
         }
     }
 
+    /** Returns whether a sidecar shows one of these sessions, by its number or by its id. */
+    synchronized boolean contains(long shown) {
+        return idByNumber.containsKey(shown) || idByNumber.containsValue(shown);
+    }
+
     /** Returns the id by which the application knows a session. */
     synchronized long id(long shown) {
         return idByNumber.getOrDefault(shown, shown);

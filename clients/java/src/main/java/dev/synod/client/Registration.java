@@ -3,7 +3,9 @@ package dev.synod.client;
 import dev.synod.claim.Backoff;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.Status;
 import java.util.ArrayDeque;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class Registration implements AutoCloseable {
     private static final int VALUE_BYTES_MAX = 4096;
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** A read on a silent connection must not use up the TTL of the session that has the key. */
+    private static final long READ_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** Each may keep a connection open. The sessions of even earlier holds have probably expired. */
     private static final int PREVIOUS_MAX = 8;
 
@@ -39,8 +43,12 @@ public final class Registration implements AutoCloseable {
     private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
     /** Holds that may still have the key. Their release would delete it, so the next hold must come first. */
     private final ArrayDeque<StreamHold> previous = new ArrayDeque<>();
+    /** The sessions in which it has bound the key, or has tried to. */
+    private final OwnSessions sessions = new OwnSessions();
     /** Only one hold is asked for at a time, so that the puts keep their order. */
     private @Nullable StreamHold pending;
+    private @Nullable CompletableFuture<GetValueResponse> reading;
+    private boolean isStandingBy;
     private Value wanted = Value.EMPTY;
     private long wantedVersion;
     private long storedVersion;
@@ -68,8 +76,9 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Changes the value with one put, and returns when it is stored. This also takes the key back from another
-     * process. After a timeout or a refusal, the client keeps trying to store the new value.
+     * Changes the value with one put, and returns when it is stored. After a timeout or a refusal, the client
+     * keeps trying to store the new value. While another process has the key, this only records the value,
+     * and the client stores it when the key is free.
      *
      * @param value at most 4,096 bytes
      */
@@ -157,6 +166,10 @@ public final class Registration implements AutoCloseable {
         }
         wanted = value;
         wantedVersion++;
+        if (isStandingBy) {
+            stored.complete(null);
+            return;
+        }
         waiting.add(stored);
         Runnable cancelTimeout =
                 client.loop().cancellable(() -> stored.completeExceptionally(late()), timeoutNanos);
@@ -164,7 +177,7 @@ public final class Registration implements AutoCloseable {
             cancelTimeout.run();
             waiting.removeIf(CompletableFuture::isDone);
         }));
-        bind();
+        proceed();
     }
 
     private CoordinationException late() {
@@ -175,11 +188,22 @@ public final class Registration implements AutoCloseable {
                 storedVersion > 0 || !previous.isEmpty() || pending != null && pending.asked.isDone());
     }
 
-    private void bind() {
-        cancel.run();
-        if (pending != null || isClosed()) {
+    /** Binds the key. Without a valid hold, it reads first, because another process may have the key by now. */
+    private void proceed() {
+        if (pending != null || reading != null || isClosed()) {
             return;
         }
+        cancel.run();
+        StreamHold now = bound;
+        if (storedVersion == 0 || now != null && !now.ended.isDone() && now.leftNanos() > 0) {
+            bind();
+        } else {
+            read();
+        }
+    }
+
+    private void bind() {
+        isStandingBy = false;
         long version = wantedVersion;
         List<CompletableFuture<Void>> calls = List.copyOf(waiting);
         StreamHold hold;
@@ -202,6 +226,10 @@ public final class Registration implements AutoCloseable {
             return;
         }
         pending = null;
+        HoldResponse.Opened session = hold.session;
+        if (session != null) {
+            sessions.add(session.getSessionNumber(), session.getSessionId());
+        }
         // A sidecar of 0.9.0 can report the change of a key without its grant.
         if (thrown instanceof CoordinationException why && !isReplaced(hold)
                 && !hold.endReason.equals("DELETED")) {
@@ -228,7 +256,7 @@ public final class Registration implements AutoCloseable {
         calls.forEach(call -> call.complete(null));
         Futures.whenDone(hold.ended, (why, never) -> client.loop().execute(() -> ended(hold)));
         if (storedVersion != wantedVersion) {
-            bind();
+            proceed();
         }
     }
 
@@ -238,43 +266,69 @@ public final class Registration implements AutoCloseable {
         }
         unbind();
         if (isReplaced(hold) && storedVersion == wantedVersion) {
-            client.warn("another write has replaced the key %s; this client binds it again when it is free"
-                    .formatted(key));
-            releasePrevious(0);
-            after(PAUSE_NANOS, this::standBy);
+            standBy();
         } else {
             client.warn("%s is lost, and the client binds the key again: %s".formatted(this,
                     hold.ended.join().map(Throwable::getMessage).orElse("")));
             if (client.time().nanos() - boundAtNanos > PAUSE_NANOS) {
                 backoff.reset();
-                bind();
+                proceed();
             } else {
-                after(backoff.nanos(ThreadLocalRandom.current().nextLong()), this::bind);
+                proceedAfter(backoffNanos());
             }
         }
     }
 
     private void standBy() {
-        if (isClosed()) {
+        if (!isStandingBy) {
+            isStandingBy = true;
+            client.warn("another write has replaced the key %s; this client binds it again when it is free"
+                    .formatted(key));
+            unbind();
+            releasePrevious(0);
+            List.copyOf(waiting).forEach(call -> call.complete(null));
+        }
+        proceedAfter(PAUSE_NANOS);
+    }
+
+    private void read() {
+        var read = Attempts.read(client, ValueServiceGrpc.getGetValueMethod(),
+                GetValueRequest.newBuilder().setNamespace(client.namespace()).setKey(key).build(),
+                READ_NANOS);
+        reading = read;
+        cancel = () -> {
+            reading = null;
+            read.cancel(false);
+        };
+        Futures.whenDone(read, (found, thrown) -> client.loop().execute(() -> {
+            if (isClosed() || reading != read) {
+                return;
+            }
+            reading = null;
+            if (found != null) {
+                foundIn(found.getValue().getBoundSessionId());
+            } else if (thrown != null) {
+                readFailed(Failures.of(Client.bare(thrown), "GetValue", false));
+            }
+        }));
+    }
+
+    /** A standby leaves the key even to its own session, in which another registration may have it. */
+    private void foundIn(long session) {
+        if (session == 0 || !isStandingBy && sessions.contains(session)) {
+            bind();
+        } else {
+            standBy();
+        }
+    }
+
+    private void readFailed(CoordinationException why) {
+        if (!isStandingBy && why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
+            bind(); // a client that may only write must stay registered too
             return;
         }
-        var read = Attempts.read(client, ValueServiceGrpc.getGetValueMethod(),
-                GetValueRequest.newBuilder().setNamespace(client.namespace()).setKey(key).build());
-        long version = wantedVersion;
-        cancel = () -> read.cancel(false);
-        Futures.whenDone(read, (found, thrown) -> client.loop().execute(() -> {
-            if (isClosed() || version != wantedVersion) {
-                return;
-            }
-            if (found != null && found.getValue().getBoundSessionId() == 0) {
-                bind();
-                return;
-            }
-            if (thrown instanceof CoordinationException why) {
-                log(why);
-            }
-            after(PAUSE_NANOS, this::standBy);
-        }));
+        log(why);
+        proceedAfter(!isStandingBy && HoldStreams.isTemporary(why) ? backoffNanos() : PAUSE_NANOS);
     }
 
     private void failed(CoordinationException why, List<CompletableFuture<Void>> calls) {
@@ -284,7 +338,7 @@ public final class Registration implements AutoCloseable {
             calls.forEach(call -> call.completeExceptionally(refusal));
         }
         log(why);
-        after(isTemporary ? backoff.nanos(ThreadLocalRandom.current().nextLong()) : PAUSE_NANOS, this::bind);
+        proceedAfter(isTemporary ? backoffNanos() : PAUSE_NANOS);
     }
 
     /** Logs an outage once, and each kind of refusal once. Before the first grant, the caller gets the error. */
@@ -296,9 +350,13 @@ public final class Registration implements AutoCloseable {
         failure = why;
     }
 
-    private void after(long nanos, Runnable next) {
+    private long backoffNanos() {
+        return backoff.nanos(ThreadLocalRandom.current().nextLong());
+    }
+
+    private void proceedAfter(long nanos) {
         cancel.run();
-        cancel = client.loop().cancellable(next, nanos);
+        cancel = client.loop().cancellable(this::proceed, nanos);
     }
 
     private void unbind() {

@@ -38,6 +38,8 @@ final class StreamHold {
 
     // On the loop:
     long id;
+    /** The session in which the sidecar was asked. */
+    HoldResponse.@Nullable Opened session;
     HoldResponse.@Nullable Granted grant;
     boolean dropped;
     /** The reason in the last message of the sidecar; empty if there was none. */

@@ -26,10 +26,14 @@ class RegistrationTest {
 
     @Test
     void closesItsSessionsOnlyWhenTheNextOneHasTheKey() throws Exception {
+        sidecar.sessionNumber = 7;
         Registration registration = registered();
+        sidecar.boundSession = 7;
+        sidecar.sessionNumber = 8;
 
         sidecar.cut();
         asked("first"); // this put may take effect too
+        sidecar.boundSession = 8;
         sidecar.cut();
         long id = asked("first");
 
@@ -38,6 +42,31 @@ class RegistrationTest {
         grant(id);
         await().until(() -> sidecar.closedSessions.get() == 2);
         assertThat(registration.isRegistered()).isTrue();
+    }
+
+    @Test
+    void leavesTheKeyToAProcessThatHasBoundItDuringAnOutage() throws Exception {
+        Registration registration = registered();
+        sidecar.boundSession = 99;
+
+        sidecar.cut();
+        await().until(() -> sidecar.closedSessions.get() == 1);
+        registration.set(Value.of("second"));
+
+        assertThat(sidecar.requests).isEmpty();
+        assertThat(registration.isRegistered()).isFalse();
+        sidecar.boundSession = 0;
+        asked("second");
+    }
+
+    @Test
+    void bindsAgainWithoutTheRightToRead() throws Exception {
+        registered();
+        sidecar.refusesReads = true;
+
+        sidecar.cut();
+
+        asked("first");
     }
 
     @Test

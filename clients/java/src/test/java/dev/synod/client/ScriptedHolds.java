@@ -6,11 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
+import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -27,7 +30,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A sidecar that answers only {@code open} and {@code ping} by itself, and a client of it. */
+/** A sidecar that answers only {@code open}, {@code ping} and reads by itself, and a client of it. */
 final class ScriptedHolds implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
     static final Duration TTL = Duration.ofHours(1);
@@ -44,13 +47,17 @@ final class ScriptedHolds implements AutoCloseable {
     volatile boolean socketDiffers;
     /** With 0, the client does not try to close its session. */
     volatile long sessionKey = 1;
+    volatile long sessionNumber;
+    /** The session to which a read finds its key bound. */
+    volatile long boundSession;
+    volatile boolean refusesReads;
 
     private final Server server;
     private @Nullable StreamObserver<HoldResponse> stream;
 
     ScriptedHolds() throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Holds()).addService(new Sessions()).build().start();
+                .addService(new Holds()).addService(new Sessions()).addService(new Reads()).build().start();
         client = Coordination.builder().endpoint(endpoint()).ttl(TTL).time(time).callTimeout(PATIENCE)
                 .connectTimeout(PATIENCE).connectLazily();
     }
@@ -134,7 +141,8 @@ final class ScriptedHolds implements AutoCloseable {
                 public void onNext(HoldRequest request) {
                     HoldResponse.Builder response = HoldResponse.newBuilder();
                     if (request.hasOpen()) {
-                        response.getOpenedBuilder().setSessionId(sessionKey).setJobs(hasJobs)
+                        response.getOpenedBuilder().setSessionId(sessionKey).setSessionNumber(sessionNumber)
+                                .setJobs(hasJobs)
                                 .setGroups(hasGroups).setBoundKeys(hasKeys);
                         send(response);
                     } else if (request.hasPing()) {
@@ -159,6 +167,19 @@ final class ScriptedHolds implements AutoCloseable {
                 @Override
                 public void onCompleted() {}
             };
+        }
+    }
+
+    private final class Reads extends ValueServiceGrpc.ValueServiceImplBase {
+        @Override
+        public void getValue(GetValueRequest request, StreamObserver<GetValueResponse> out) {
+            if (refusesReads) {
+                out.onError(Status.PERMISSION_DENIED.asRuntimeException());
+                return;
+            }
+            GetValueResponse.Builder response = GetValueResponse.newBuilder().setFound(true);
+            response.getValueBuilder().setBoundSessionId(boundSession);
+            ScriptedSidecar.answer(out, response.build());
         }
     }
 
