@@ -10,6 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +28,11 @@ public final class Cache implements AutoCloseable {
     private final Values source;
     private final String prefix;
     private final Consumer<Map<String, KeyValue>> listener;
-    /** Calls the listener, for one watch after the other. */
+    /** Changes the view, for one watch after the other. It never waits for the listener. */
     private final Callbacks.Queue queue;
+    private final Callbacks.Queue listenerQueue;
+    /** The newest view, until the listener gets it. */
+    private final AtomicReference<@Nullable Map<String, KeyValue>> unreported = new AtomicReference<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     /** Is replaced, and never changed. */
     private volatile SortedMap<String, KeyValue> view = Collections.emptySortedMap();
@@ -44,6 +48,7 @@ public final class Cache implements AutoCloseable {
         this.prefix = prefix;
         this.listener = listener;
         queue = client.callbacks().newWatchQueue();
+        listenerQueue = client.callbacks().newWatchQueue();
     }
 
     Cache opened() {
@@ -103,13 +108,12 @@ public final class Cache implements AutoCloseable {
         SortedMap<String, KeyValue> listed = new TreeMap<>();
         listing.values().forEach(each -> listed.put(each.key(), each));
         if (watch == null || !listed.equals(view)) {
-            SortedMap<String, KeyValue> fixed = Collections.unmodifiableSortedMap(listed);
-            view = fixed;
-            queue.add(() -> report(fixed));
+            publish(listed);
         }
         listedNanos = client.time().nanos();
         var next =
-                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
+                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue)
+                        .failingInFuture();
         watch = next;
         Futures.whenDone(next.opened().ended(), (nothing, failure) -> {
             if (failure != null) {
@@ -146,9 +150,17 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    private void report(Map<String, KeyValue> values) {
+    private void publish(SortedMap<String, KeyValue> values) {
+        view = Collections.unmodifiableSortedMap(values);
+        if (unreported.getAndSet(view) == null) {
+            listenerQueue.add(this::report);
+        }
+    }
+
+    private void report() {
+        Map<String, KeyValue> values = unreported.getAndSet(null);
         try {
-            if (!closed.isDone()) {
+            if (values != null && !closed.isDone()) {
                 listener.accept(values);
             }
         } catch (Throwable failure) { // Kotlin's listeners also throw checked exceptions
@@ -163,9 +175,8 @@ public final class Cache implements AutoCloseable {
             SortedMap<String, KeyValue> changed = new TreeMap<>(view);
             changes.forEach(change -> changed.compute(change.key(),
                     (key, old) -> change.now().orElse(null)));
-            view = Collections.unmodifiableSortedMap(changed);
+            publish(changed);
             onProgress(revision);
-            report(view);
         }
 
         /** With this method, the watch asks for frequent bookmarks, and soon notices a sidecar that hangs. */

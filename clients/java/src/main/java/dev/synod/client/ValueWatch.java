@@ -31,6 +31,9 @@ final class ValueWatch implements Watch {
     /** The cluster to which {@link #from} belongs; empty until a sidecar has named it. On the loop. */
     private String clusterId = "";
     private volatile boolean hasBroken;
+    private boolean failsInFuture;
+    /** On the loop. */
+    private boolean hasWarnedOfFuture;
 
     ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue) {
         this.client = client;
@@ -53,6 +56,12 @@ final class ValueWatch implements Watch {
         } catch (NoSuchMethodException e) {
             return true; // a native image without reflection
         }
+    }
+
+    /** Lets the watch fail if the cluster has not reached its start. Call before {@link #opened}. */
+    ValueWatch failingInFuture() {
+        failsInFuture = true;
+        return this;
     }
 
     ValueWatch opened() {
@@ -113,6 +122,17 @@ final class ValueWatch implements Watch {
         }
     }
 
+    private void warnOfFuture(String text) {
+        if (!hasWarnedOfFuture) {
+            hasWarnedOfFuture = true;
+            client.warn(
+                    """
+                            %s, so the watch skips the changes in between; if the cluster was created again, list the \
+                            values again"""
+                            .formatted(text));
+        }
+    }
+
     private boolean isOtherCluster(String named) {
         if (clusterId.isEmpty()) {
             clusterId = named;
@@ -129,6 +149,18 @@ final class ValueWatch implements Watch {
                         ErrorReason.ERROR_REASON_REVISION_COMPACTED,
                         "the cluster was created again, so the watch cannot continue; list the values again"));
                 return;
+            }
+            if (message.hasCreated() && message.getRevision() < from - 1) {
+                String text =
+                        "a watch begins at the revision %s, but the cluster is only at %s".formatted(from,
+                                message.getRevision());
+                if (failsInFuture) {
+                    stream.closeHere();
+                    refused(new CoordinationException(Status.Code.OUT_OF_RANGE,
+                            ErrorReason.ERROR_REASON_REVISION_FUTURE, text));
+                    return;
+                }
+                warnOfFuture(text);
             }
             List<ValueChange> fresh = new ArrayList<>();
             for (ValueEvent event : message.getChanges().getEventsList()) {

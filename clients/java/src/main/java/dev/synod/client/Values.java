@@ -45,7 +45,9 @@ public final class Values {
 
     /**
      * Returns these values with a fence: each write of the result takes effect only while the lock is held,
-     * and fails with FENCING_TOKEN_STALE otherwise. Earlier fences also apply. This instance does not change.
+     * and fails with FENCING_TOKEN_STALE otherwise. Earlier fences also apply.
+     *
+     * <p>Write through the result. This instance does not change, so its own writes do not get the fence.
      */
     public Values whileHeld(LockHandle lock) {
         return new Values(coordination, fences.and(lock));
@@ -324,7 +326,8 @@ public final class Values {
      * where it stopped: it misses no change, and reports none twice.
      *
      * @param fromRevision the first revision to report, which may be in the future: {@link Listing#revision}
-     *     + 1 after a list; 0 for all changes from now on
+     *     + 1 after a list; 0 for all changes from now on. If the cluster has not reached the revision before
+     *     it, the client logs a warning
      */
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
         Objects.requireNonNull(range, "the range is null");
@@ -339,8 +342,9 @@ public final class Values {
     }
 
     /**
-     * As {@link #cache(String)}, and calls {@code listener} with each view, including the first, one call at a
-     * time and on a separate thread. The next view waits for the listener. Its exceptions are logged.
+     * As {@link #cache(String)}, and calls {@code listener} with the newest view, at the start and after changes,
+     * one call at a time and on a separate thread. The cache does not wait for the listener, so a slow one
+     * skips views. Its exceptions are logged.
      */
     public Cache cache(String prefix, Consumer<Map<String, KeyValue>> listener) {
         Objects.requireNonNull(listener, "the listener is null");

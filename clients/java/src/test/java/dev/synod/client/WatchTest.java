@@ -17,6 +17,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -245,6 +246,7 @@ class WatchTest {
             throw ListenerFailure.expected();
         });
         StreamObserver<WatchValuesResponse> first = stream();
+        await().until(() -> seen.size() == 1);
         first.onNext(changes(1, put("a/1", 1), put("a/2", 1)));
         await().until(() -> seen.size() == 2);
         Map<String, KeyValue> before = cache.values();
@@ -259,9 +261,43 @@ class WatchTest {
         second.onNext(WatchValuesResponse.newBuilder().setRevision(40)
                 .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
         await().until(cache::isCurrent);
-        assertThat(seen).containsExactly("[]", "[a/1, a/2]", "[a/3]");
+        await().untilAsserted(() -> assertThat(seen).containsExactly("[]", "[a/1, a/2]", "[a/3]"));
         assertThat(sidecar.watch.requests().get(1).getStartRevision()).isEqualTo(41);
         assertThat(before).containsOnlyKeys("a/1", "a/2");
+    }
+
+    @Test
+    void aCacheDoesNotWaitForItsListener() throws Exception {
+        var unblocked = new CompletableFuture<Void>();
+        Cache cache = coordination.values().cache("a/", view -> {
+            seen.add(view.keySet().toString());
+            unblocked.join();
+        });
+        try {
+            await().until(() -> seen.size() == 1);
+            StreamObserver<WatchValuesResponse> first = stream();
+            first.onNext(changes(1, put("a/1", 1)));
+            first.onNext(changes(2, put("a/2", 2)));
+            first.onNext(changes(3, put("a/3", 3)));
+            await().until(() -> cache.get("a/3").isPresent());
+        } finally {
+            unblocked.complete(null);
+        }
+
+        await().until(() -> seen.contains("[a/1, a/2, a/3]"));
+        assertThat(seen).doesNotContain("[a/1]");
+    }
+
+    @Test
+    void aCacheListsAgainIfTheClusterIsBehindItsView() throws Exception {
+        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(40).build())
+                .nextAnswer(ListValuesResponse.newBuilder().setRevision(3).build());
+        coordination.values().cache("a/");
+
+        stream().onNext(begun(3));
+        stream();
+
+        assertThat(sidecar.watch.requests().get(1).getStartRevision()).isEqualTo(4);
     }
 
     @Test
