@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import com.google.errorprone.annotations.CheckReturnValue;
 import dev.synod.coordination.v1.CompactHistoryRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.DeleteRangeResponse;
@@ -49,26 +50,31 @@ public final class Values {
      *
      * <p>Write through the result. This instance does not change, so its own writes do not get the fence.
      */
+    @CheckReturnValue
     public Values whileHeld(LockHandle lock) {
         return new Values(coordination, fences.and(lock));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for all locks of a set. */
+    @CheckReturnValue
     public Values whileHeld(LockSet locks) {
         return new Values(coordination, fences.and(locks));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for a run of a job. */
+    @CheckReturnValue
     public Values whileHeld(Run run) {
         return new Values(coordination, fences.and(run));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for a shard, which is also held during a move. */
+    @CheckReturnValue
     public Values whileHeld(Shard shard) {
         return new Values(coordination, fences.and(shard));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for one leadership. */
+    @CheckReturnValue
     public Values whileHeld(Leadership leadership) {
         return new Values(coordination, fences.and(leadership));
     }
@@ -77,16 +83,19 @@ public final class Values {
      * As {@link #whileHeld(LockHandle)}, for the leadership that the candidate has when a call begins. If it
      * has none, the call fails with NOT_LEADER, and nothing is sent.
      */
+    @CheckReturnValue
     public Values whileHeld(Candidacy candidacy) {
         return new Values(coordination, fences.and(candidacy));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for the token of a lock that any client holds. */
+    @CheckReturnValue
     public Values whileValid(Commit.NamedLockToken lock) {
         return new Values(coordination, fences.and(lock));
     }
 
     /** As {@link #whileHeld(LockHandle)}, for the token of an election in which any client leads. */
+    @CheckReturnValue
     public Values whileValid(Commit.ElectionToken leader) {
         return new Values(coordination, fences.and(leader));
     }

@@ -72,7 +72,7 @@ final class FencedValuesTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // not every program checks for null
+    @SuppressWarnings({"NullAway", "CheckReturnValue"}) // not every program has these checks
     void noMistakeDropsAFenceOrChangesAValue(TestCluster cluster) throws Exception {
         try (Coordination application = cluster.connect(0)) {
             Values values = application.values();
