@@ -38,7 +38,7 @@ export function checkWork(work) {
  */
 export async function runBlock(claim, hold, work, { failureEndsHold = true } = {}) {
   hold.ensureHeld();
-  const block = { claim, writes: new Writes(hold.signal) };
+  const block = { claim, writes: new Writes() };
   running.add(block);
   claim.blocks++;
   claim.outcome = "LOST";

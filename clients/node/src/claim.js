@@ -51,7 +51,7 @@ export class Claim {
   /** @type {AbortController} */
   lost = new AbortController();
   /** The writes that it fences. */
-  writes = new Writes(this.lost.signal);
+  writes = new Writes();
   /** How often it was sent and not refused. For a key, each of these times may have stored the value. */
   asked = 0;
   /** The time limit of the current step. */

@@ -2,24 +2,13 @@ import { SynodError } from "./errors.js";
 
 /** The writes of a block or a hold, as far as the error of a loss must report them. */
 export class Writes {
-  #signal;
-  #underWay = 0;
-  #isUncertain = false;
-
-  /** @param {AbortSignal} signal aborts at the loss */
-  constructor(signal) {
-    this.#signal = signal;
-  }
+  /** A write counts from its start, unless it has certainly failed. */
+  #count = 0;
 
   /** @param {Promise<unknown>} write */
   add(write) {
-    this.#underWay++;
-    const end = (/** @type {boolean} */ isUncertain) => {
-      this.#underWay--;
-      this.#isUncertain ||= isUncertain;
-    };
-    // After the signal, the work may no longer wait for the answer.
-    write.then(() => end(this.#signal.aborted), (error) => end(error.maybeApplied === true));
+    this.#count++;
+    write.catch((error) => error.maybeApplied || this.#count--);
   }
 
   /**
@@ -27,7 +16,7 @@ export class Writes {
    * @param {unknown} error
    */
   report(error) {
-    if (error instanceof SynodError && (this.#underWay || this.#isUncertain)) error.maybeApplied = true;
+    if (error instanceof SynodError && this.#count) error.maybeApplied = true;
     return error;
   }
 }

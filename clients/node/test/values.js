@@ -46,10 +46,11 @@ test("a buffer that changes after the call does not change what is stored", asyn
   assert.equal(`${(await synod.get("k")).data}${(await synod.leader("e")).value}`, "aa");
 });
 
-test("the loss of a block says whether one of its writes was under way", async () => {
+test("the loss of a block says whether one of its writes may be stored", async () => {
   const lose = async (hold) => (await breakLock("a"), until(() => hold.signal.aborted));
   const isLoss = (maybeApplied) => ({ name: "LockLost", maybeApplied });
-  await assert.rejects(synod.withLock("a", {}, (hold) => synod.put("k", "v").then(() => lose(hold))), isLoss(false));
+  await assert.rejects(synod.withLock("a", {}, (hold) => synod.put("k", "v").then(() => lose(hold))), isLoss(true));
+  await assert.rejects(synod.withLock("a", {}, (hold) => synod.put("k", "v", { ifRevision: 0n }).catch(() => lose(hold))), isLoss(false));
   for (const end of [() => {}, (hold) => hold.ensureHeld(), ({ signal }) => sleep(PATIENCE_MS, undefined, { signal })]) {
     const work = (hold) => lose(hold).then(() => (void synod.put("k", "v"), end(hold)));
     await assert.rejects(synod.withLock("a", {}, work), isLoss(true));
