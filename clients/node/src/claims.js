@@ -356,10 +356,12 @@ function isPassing(error) {
 }
 
 /**
- * A claim that tries once must not queue behind those that wait. A set first waits for its first lock, so all sets with
- * that lock share a queue. Otherwise they could use up the places of the connection.
+ * A claim that tries once must not queue behind those that wait. A set first waits for its first lock, so all
+ * exclusive sets with that lock share a queue. Otherwise they could use up the places of the connection. Shared sets
+ * can have their first lock together, so each has its own queue.
  * @param {Claim} claim
  */
 function queueOf({ target, name, waitMs, request }) {
-  return `${waitMs ? "wait" : "try"} ${target} ${Reflect.get(request, "locks")?.names[0] ?? name}`;
+  const { locks, shared } = /** @type {{ locks?: { names: string[] }, shared?: boolean }} */ (request);
+  return `${waitMs ? "wait" : "try"} ${target} ${locks && !shared ? locks.names[0] : name}`;
 }

@@ -92,6 +92,13 @@ test("sets that wait for one lock share a queue in the client", async (t) => {
   await Promise.all([client.close(), ended]);
 });
 
+test("shared sets that wait do not keep another one from its free locks", async () => {
+  await synod.lock("busy");
+  const ended = Promise.allSettled(Array.from({ length: 8 }, () => synod.lockAll(["a", "busy"], { shared: true })));
+  await synod.lockAll(["a", "free"], { shared: true, waitMs: PATIENCE_MS });
+  await Promise.all([synod.close(), ended]);
+});
+
 test("changes continue where they were cut, but not in another cluster", async (t) => {
   const put = (key, modRevision) => ({ put: { key, value: "", modRevision, createRevision: "1", version: "1" } });
   const streams = [
