@@ -291,32 +291,42 @@ export class Values {
   /**
    * Yields the changes under a prefix once and in order, in one batch for each revision, also after an outage, until the
    * signal aborts or the client is closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
+   * If it has not reached the revision before `fromRevision`, the code of the error is REVISION_FUTURE.
    * @template O
    * @param {string} [prefix]
    * @param {Filled<O, ChangeOptions>} [options]
    * @returns {AsyncGenerator<Batch, void>}
    */
   async *batches(prefix = "", options) {
-    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]));
+    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]), (error) => {
+      throw error;
+    });
   }
 
   /**
-   * Like `batches`, but it yields each change by itself, and so does not show where a transaction ends.
+   * Like `batches`, but it yields each change by itself, and so does not show where a transaction ends. It may begin in
+   * the future, which is logged.
    * @param {string} [prefix]
    * @param {ChangeOptions} [options]
    * @returns {AsyncGenerator<Change, void>}
    */
   async *changes(prefix = "", options) {
-    for await (const { changes } of this.#batches(prefix, readOptions("changes", options, arguments[2]))) yield* changes;
+    let isLogged = false;
+    const batches = this.#batches(prefix, readOptions("changes", options, arguments[2]), ({ message }) => {
+      if (!isLogged) this.#client.log(message);
+      isLogged = true;
+    });
+    for await (const { changes } of batches) yield* changes;
   }
 
   /**
    * @param {string} prefix
    * @param {ChangeOptions} options
+   * @param {(error: SynodError) => void} onFuture
    */
-  #batches(prefix, { fromRevision = 0n, signal }) {
+  #batches(prefix, { fromRevision = 0n, signal }, onFuture) {
     const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
-    const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
+    const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position, onFuture);
     return this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
   }
 

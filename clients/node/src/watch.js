@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isTemporary, RevisionCompacted } from "./errors.js";
+import { isTemporary, RevisionCompacted, SynodError } from "./errors.js";
 import { RETRY_MS } from "./sidecar.js";
 import { toChange, toValue } from "./transaction.js";
 
@@ -16,7 +16,7 @@ import { toChange, toValue } from "./transaction.js";
  * @param {object} options
  * @param {AbortSignal} options.signal
  * @param {(current: boolean) => void} options.onCurrent
- * @param {(error: import("./errors.js").SynodError) => void} [options.onRetry]
+ * @param {(error: SynodError) => void} [options.onRetry]
  * @param {(message: string) => void} options.log
  * @param {() => bigint} [options.position]
  */
@@ -76,13 +76,18 @@ export async function* views(messages) {
  * Yields the changes of each revision, and keeps the position at which the next stream must begin.
  * @param {AsyncIterable<any>} messages
  * @param {{ next: bigint, clusterId: string }} position
+ * @param {(error: SynodError) => void} onFuture is called if the cluster is behind the position
  */
-export async function* readBatches(messages, position) {
+export async function* readBatches(messages, position, onFuture) {
   for await (const { created, changes, revision } of messages) {
     // Older sidecars send no id.
     if (created?.clusterId && (position.clusterId ||= created.clusterId) !== created.clusterId) {
       const message = "The cluster was created again, so its revisions have another meaning. List the values again, and continue from there.";
       throw new RevisionCompacted(message, "REVISION_COMPACTED");
+    }
+    if (created && BigInt(revision) < position.next - 1n) {
+      const message = `The changes begin at the revision ${position.next}, but the cluster is only at ${revision}. If it was created again, list the values again, and continue from there.`;
+      onFuture(new SynodError(message, "REVISION_FUTURE"));
     }
     /** @type {Batch[]} */
     const batches = [];

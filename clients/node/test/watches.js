@@ -74,6 +74,16 @@ test("a cache fails like a read at its start, and outlasts a later refusal", asy
   await assert.rejects(client.cache(), { code: "CLIENT_CLOSED" });
 });
 
+test("batches cannot begin in the future, and changes log it", async () => {
+  const fromRevision = (await synod.put("k", "")) + 1_000_000n;
+  await assert.rejects(synod.batches("", { fromRevision }).next(), { code: "REVISION_FUTURE" });
+  const change = synod.changes("", { fromRevision }).next();
+  await until(() => logged.length);
+  await synod.close();
+  assert.ok((await change).done);
+  assert.match(logged.join("\n"), /^.*the cluster is only at.*$/);
+});
+
 test("a refusal, or an error of onCurrent, ends a watch", async () => {
   await assert.rejects(synod.observe("a b").next(), { code: "NAME_INVALID" });
   await assert.rejects(synod.watch("", { onCurrent: true }).next(), { code: "ARGUMENT_INVALID" });
