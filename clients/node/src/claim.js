@@ -33,7 +33,8 @@ export class Claim {
   place;
   /**
    * Of a key: the registration that binds it again after a loss, and that decides when this claim is dropped.
-   * @type {object | undefined}
+   * It has the numbers and keys of the latest sessions in which it has asked for the key.
+   * @type {{ sessionIds: string[] } | undefined}
    */
   keeper;
   /** Whether the work of a shard must end, although its hold stays valid. */

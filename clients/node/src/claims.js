@@ -93,6 +93,14 @@ export class Claims {
     return this.#outage ?? (this.#session?.leftMs() ? undefined : this.#session?.delay());
   }
 
+  /**
+   * Why a wait is not granted, apart from a holder, if that is known.
+   * @param {Claim} claim
+   */
+  obstacleOf(claim) {
+    return this.obstacle ?? this.#waits.get(claim);
+  }
+
   /** @param {Claim} claim */
   add(claim) {
     if (this.closed || (this.stopping && claim.isAssigned)) throw closed();
@@ -220,7 +228,7 @@ export class Claims {
    */
   #limit(claim, queue) {
     const fail = () => {
-      const obstacle = this.obstacle ?? this.#waits.get(claim) ?? claim.session?.delay();
+      const obstacle = this.obstacleOf(claim) ?? claim.session?.delay();
       this.cancel(claim, notGranted(claim.name, claim.waitMs, obstacle));
     };
     const atLimit = () => {

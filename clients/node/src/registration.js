@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Claim } from "./claim.js";
 import { CLAIM_BYTES_MAX, toBase64 } from "./data.js";
-import { asMaybeApplied, closed, keepsTrying, SynodError } from "./errors.js";
+import { asMaybeApplied, closed, isTemporary, keepsTrying, SynodError } from "./errors.js";
 import { readOptions } from "./options.js";
 import { CHANGED } from "./session.js";
 import { atMost } from "./waiting.js";
 
 const PAUSE_MS = 1000;
-/** The pause after a loss that follows another one. */
+/** The pause after a loss that follows another one, and between the reads after a loss. */
 const REPEAT_MS = 250;
-/** A read of a standby cannot be cancelled, so it keeps the process alive for this time at most. */
+/** A read cannot be cancelled, so it keeps the process alive for this time at most. */
 const READ_MS = 5000;
 
 /**
@@ -34,8 +34,12 @@ export class Registration {
   #next;
   /** Aborts at a `set` or the end, and is replaced with each claim. */
   #interruption = new AbortController();
+  #closing = new AbortController();
   /** @type {SynodError | undefined} */
   #closed;
+  /** @type {NonNullable<Claim["keeper"]>} */
+  #keeper = { sessionIds: [] };
+  #isStandingBy = false;
   #logged = "";
   #lostMs = -Infinity;
 
@@ -50,7 +54,7 @@ export class Registration {
     this.#sidecar = sidecar;
     this.#request = claim.request;
     this.#claim = claim;
-    claim.keeper = this;
+    claim.keeper = this.#keeper;
     /** @readonly */
     this.key = claim.name;
     claims.onClose.add(this.#stop);
@@ -66,21 +70,24 @@ export class Registration {
   }
 
   /**
-   * Changes the value without a deletion, and resolves when it or a later one is stored. It also takes the key back from
-   * another process. After a timeout or a refusal, the registration still tries to store the new value.
+   * Changes the value without a deletion, and resolves when it or a later one is stored. After a timeout or a refusal,
+   * the registration still tries to store the new value. While another process has the key, this only records the value,
+   * which is stored when the key is free.
    * @param {string | Uint8Array} value at most 4 KiB
    */
   async set(value) {
     readOptions("set", undefined, arguments[1]);
     const request = { key: this.key, value: toBase64(value, CLAIM_BYTES_MAX) };
     if (this.#closed) throw this.#closed;
+    this.#request = request;
+    if (this.#isStandingBy) return;
     const claim = (this.#next ??= this.#newClaim());
-    claim.request = this.#request = request;
+    claim.request = request;
     this.#interruption.abort();
     await atMost(this.#sidecar.timeoutMs, claim.decided.fired);
-    if (hasStored(claim)) return;
+    if (hasStored(claim) || this.#isStandingBy) return;
     const late = new SynodError(`The value of "${this.key}" is not stored yet, and the client keeps trying.`, "UNAVAILABLE", { unavailable: true });
-    throw asMaybeApplied(claim.error ?? this.#claims.obstacle ?? late);
+    throw asMaybeApplied(claim.error ?? this.#claims.obstacleOf(this.#claim) ?? late);
   }
 
   /** Deletes the key, unless another process has replaced it. It does not wait for the end of an outage, and never rejects. */
@@ -98,14 +105,15 @@ export class Registration {
     this.#closed = this.#claims.closed ? closed() : new SynodError("The registration is closed. Register again.", "CLIENT_CLOSED");
     this.#claims.onClose.delete(this.#stop);
     this.#interruption.abort();
+    this.#closing.abort();
     this.#next?.end(this.#closed);
     this.#claims.cancel(this.#claim, this.#closed);
     this.#stored?.drop();
-    this.#claims.unpin(this);
+    this.#claims.unpin(this.#keeper);
   };
 
   #newClaim() {
-    return Object.assign(new Claim(this.key, this.#request, Infinity), { keeper: this });
+    return Object.assign(new Claim(this.key, this.#request, Infinity), { keeper: this.#keeper });
   }
 
   async #run() {
@@ -116,7 +124,9 @@ export class Registration {
       if (hasStored(claim)) await this.#keep(claim);
       else if (this.#stored) await this.#pauseAfter(claim);
       else return this.#stop(); // `register` reports the error
+      if (!this.#stored?.leftMs()) await this.#awaitFreeKey();
       if (this.#closed) return;
+      this.#isStandingBy = false;
       this.#interruption = new AbortController();
       this.#claim = this.#next ?? this.#newClaim();
       this.#next = undefined;
@@ -125,53 +135,69 @@ export class Registration {
   }
 
   /**
-   * Returns when the key must be bound again.
+   * Returns when the claim has ended, or a new value must be stored.
    * @param {Claim} claim
    */
   async #keep(claim) {
     const { signal } = this.#interruption;
     this.#stored?.drop(); // this deletes nothing, because the key has another revision now
     this.#stored = claim;
-    this.#claims.unpin(this, claim.session);
+    this.#claims.unpin(this.#keeper, claim.session);
     this.#logged = "";
     await new Promise((resolve) => {
       if (signal.aborted) resolve(undefined);
       signal.addEventListener("abort", resolve);
       void claim.over.fired.then(resolve);
     });
-    if (signal.aborted) return;
+    if (this.#closed || claim.leftMs()) return;
     const reason = claim.error?.reason ?? "";
     if (CHANGED.includes(reason)) {
       claim.drop();
-      this.#claims.unpin(this);
+      this.#claims.unpin(this.#keeper);
     }
-    if (reason === "REPLACED") return this.#standBy(signal);
+    if (reason === "REPLACED") return this.#standBy();
     const repeats = performance.now() - this.#lostMs < PAUSE_MS;
     this.#lostMs = performance.now();
     if (repeats) await this.#pause(REPEAT_MS);
     else this.#claims.settings.log(`The key "${this.key}" may be gone (${reason}), so the client binds it again.`);
   }
 
-  /**
-   * Returns when no process has the key. Two that keep binding one key would replace each other without end.
-   * @param {AbortSignal} signal
-   */
-  async #standBy(signal) {
-    const { namespace, log } = this.#claims.settings;
-    log(`Another write has replaced the key "${this.key}". The client binds it again when no other process has it.`);
-    for (await this.#pause(PAUSE_MS); !signal.aborted; await this.#pause(PAUSE_MS)) {
+  /** Two processes that keep binding one key would replace each other without end. */
+  #standBy() {
+    if (this.#isStandingBy || this.#closed) return;
+    this.#isStandingBy = true;
+    this.#claims.settings.log(`Another write has replaced the key "${this.key}". The client binds it again when no other process has it.`);
+    this.#stored?.drop();
+    this.#claims.unpin(this.#keeper);
+    this.#next?.end();
+    this.#next = undefined;
+  }
+
+  /** Returns when no other process has the key, or the registration is closed. */
+  async #awaitFreeKey() {
+    const request = { namespace: this.#claims.settings.namespace, key: this.key };
+    for (let pauseMs = 0; ; ) {
+      await this.#pause(this.#isStandingBy ? PAUSE_MS : pauseMs, this.#closing);
+      if (this.#closed) return;
       try {
-        const { found, value } = await this.#sidecar.callOnce("ValueService/GetValue", { namespace, key: this.key }, READ_MS);
+        const { found, value } = await this.#sidecar.callOnce("ValueService/GetValue", request, READ_MS);
         if (!found || value.boundSessionId === "0") return;
+        // A standby leaves the key even to its own session, in which another registration may have it.
+        if (!this.#isStandingBy && this.#keeper.sessionIds.includes(value.boundSessionId)) return;
+        this.#standBy();
       } catch (cause) {
-        if (!signal.aborted) this.#report(this.#sidecar.failure(cause));
+        const error = this.#sidecar.failure(cause);
+        // A client that may only write must stay registered too.
+        if (this.#closed || (!this.#isStandingBy && error.reason === "PERMISSION_DENIED")) return;
+        if (this.#isStandingBy || !isTemporary(error)) this.#report(error);
+        pauseMs = isTemporary(error) ? REPEAT_MS : PAUSE_MS;
       }
     }
   }
 
   /** @param {Claim} claim a refused one */
   async #pauseAfter(claim) {
-    this.#claims.unpin(this, this.#claims.session);
+    this.#claims.unpin(this.#keeper, this.#claims.session);
     this.#report(/** @type {SynodError} */ (claim.error));
     await this.#pause(PAUSE_MS);
   }
@@ -183,8 +209,8 @@ export class Registration {
   }
 
   /** @param {number} ms */
-  #pause(ms) {
-    return sleep(ms, undefined, { signal: this.#interruption.signal }).catch(() => {});
+  #pause(ms, { signal } = this.#interruption) {
+    return sleep(ms, undefined, { signal }).catch(() => {});
   }
 }
 

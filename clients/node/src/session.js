@@ -23,6 +23,8 @@ const BURST = 128;
 const CLOSE_MS = 2000;
 /** A new session waits for the disks of the members. */
 const OPEN_MS = 30_000;
+/** Two for each session. Even earlier sessions have probably expired. */
+const SESSION_IDS_MAX = 128;
 /** A key that ends for these reasons had been stored, even if it was not granted. */
 export const CHANGED = ["REPLACED", "DELETED"];
 
@@ -128,7 +130,10 @@ export class Session {
     claim.session = this;
     claim.id = ++this.#lastId;
     claim.asked++;
-    if (claim.keeper) this.#pins.add(claim.keeper);
+    if (claim.keeper) {
+      this.#pins.add(claim.keeper);
+      claim.keeper.sessionIds = [...new Set([...claim.keeper.sessionIds, this.number, this.#key])].slice(-SESSION_IDS_MAX);
+    }
     this.claims.set(claim.id, claim);
     const request = claim.target === "group" && !this.#hasGroupTimes ? withoutTimes(claim.request) : claim.request;
     this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl } });

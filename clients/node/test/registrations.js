@@ -44,9 +44,42 @@ test("a session that was given up is closed only when its keys are bound in the 
   proxy.down = false;
   await changed;
   await synod.lock("lock", { waitMs: PATIENCE_MS });
-  assert.equal(await history(start), "start a a b");
+  assert.equal(await history(start), "start a b");
   await client.close();
   assert.equal(await synod.get("k"), undefined);
+});
+
+test("a registration leaves its key to a process that has bound it, also during an outage", async (t) => {
+  const proxy = await startProxy(t);
+  const start = await synod.put("k", "start");
+  const registration = await proxy.client({ ttlMs }).register("k", "a");
+  proxy.down = true;
+  proxy.cut();
+  await until(() => !registration.isRegistered);
+  const rival = await synod.bind("k", "rival");
+  const changed = registration.set("b");
+  proxy.down = false;
+  await changed;
+  await registration.set("c");
+  assert.ok(rival.held && !registration.isRegistered);
+  await rival.release();
+  await until(() => registration.isRegistered);
+  assert.equal(await history(start), "start a rival - c");
+  await registration.close();
+});
+
+test("a timeout of set reports the last refusal", async (t) => {
+  const { client, hold, grant, end } = await startScript(t, { opened: { boundKeys: true } });
+  const registered = client.register("k", "a");
+  grant(await hold());
+  const registration = await registered;
+  const timers = t.mock.method(globalThis, "setTimeout");
+  const changed = assert.rejects(registration.set("b"), { code: "OVERLOADED", maybeApplied: true });
+  end(await hold(), "OVERLOADED", "RESOURCE_EXHAUSTED");
+  await until(() => logged.length);
+  timers.mock.calls.find(({ arguments: [, ms] }) => ms === PATIENCE_MS).arguments[0]();
+  await changed;
+  await client.close();
 });
 
 test("a registration returns after its session has ended", async () => {

@@ -3,14 +3,16 @@ import { createInterface } from "node:readline";
 import { Client } from "@synod/client";
 import { listen, logged, PATIENCE_MS, until } from "./fixture.js";
 
-/** A sidecar that answers only `open` and `ping` by itself. */
+/** A sidecar that answers only `open` and `ping` by itself, and refuses each read. */
 export async function startScript(t, { opened = { jobs: true }, ttlMs = 3_600_000 } = {}) {
   const requests = [];
   let [pings, send] = [0, undefined];
   const { endpoint } = await listen(t, (socket) => {
     t.after(() => socket.destroy());
-    send = (...messages) => socket.write(messages.map((message) => `${JSON.stringify(message)}\n`).join(""));
     createInterface(socket).on("error", () => {}).on("line", (line) => {
+      if (line.includes("/GetValue ")) socket.end(`HTTP/1.1 403 Forbidden\r\n\r\n${JSON.stringify({ error: { reason: "PERMISSION_DENIED" } })}`);
+      if (socket.writableEnded) return;
+      if (!line) send = (...messages) => socket.write(messages.map((message) => `${JSON.stringify(message)}\n`).join(""));
       if (!line) socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-hold\r\n\r\n");
       if (!line.startsWith("{")) return;
       const { open, ping, close, ...request } = JSON.parse(line);
