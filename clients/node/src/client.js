@@ -8,7 +8,7 @@ import { asMaybeApplied, check, checkType, closed, invalid, show } from "./error
 import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
 import { perform, runAll } from "./job.js";
-import { readOptions, warn, warnOnce } from "./options.js";
+import { convert, readOptions, warn, warnOnce } from "./options.js";
 import { hasStored, Registration } from "./registration.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
@@ -180,7 +180,7 @@ export class Client extends Values {
   async bind(key, value, options) {
     const { waitMs, signal } = readOptions("bind", options, arguments[3]);
     if (value === undefined || value === null) warnOnce(`The value of bind is ${value}. Pass "" for an empty value.`);
-    const claim = newClaim(key, { key, value: toBase64(value ?? "", CLAIM_BYTES_MAX) }, waitMs);
+    const claim = newClaim(key, { key, value: toBase64(convert("bind", "value", value ?? ""), CLAIM_BYTES_MAX) }, waitMs);
     await this.#acquire(claim, signal);
     return new BoundKey(claim);
   }
@@ -298,8 +298,9 @@ export class Client extends Values {
    * @returns {Promise<Leader | undefined>}
    */
   async leader(name) {
-    readOptions("leader", arguments[1]);
-    return toLeader((await this.#call("ElectionService/GetLeader", { name: toName("name", name) })).leader);
+    readOptions("leader", arguments[1], arguments[2]);
+    name = toName("name", convert("leader", "name", name));
+    return toLeader((await this.#call("ElectionService/GetLeader", { name })).leader);
   }
 
   /**

@@ -2,6 +2,7 @@ import { Candidate } from "./candidate.js";
 import { toName, toNumber } from "./data.js";
 import { invalid, LockLost, show } from "./errors.js";
 import { claimOf, Grant, LockSet } from "./hold.js";
+import { convert } from "./options.js";
 
 /** @import { Fence, Fences } from "./values.js" */
 
@@ -47,5 +48,6 @@ function toFence(fence) {
     throw invalid(`the kind of a fence is ${show(kind)}; allowed: "lock" and "election"`);
   }
   const number = typeof token === "string" && /^\d+$/.test(token) ? BigInt(token) : /** @type {bigint} */ (token);
-  return { kind: `CLAIM_KIND_${kind.toUpperCase()}`, name: toName("name", name), fencingToken: toNumber("the token", number) };
+  const text = toName("name", convert("a fence", "name", name));
+  return { kind: `CLAIM_KIND_${kind.toUpperCase()}`, name: text, fencingToken: toNumber("the token", number) };
 }

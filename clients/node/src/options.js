@@ -1,5 +1,6 @@
 // The one place where the options of all calls are checked. JavaScript would ignore each mistake in them.
-import { isPromise } from "node:util/types";
+import { fileURLToPath } from "node:url";
+import { isPromise, isStringObject } from "node:util/types";
 import { check, checkType, invalid, show } from "./errors.js";
 
 const WAIT = ["waitMs", "signal"];
@@ -63,8 +64,34 @@ const TYPES = {
   AbortSignal: ["signal"],
 };
 const TYPE_OF = new Map(Object.entries(TYPES).flatMap(([type, names]) => names.map((name) => [name, type])));
-/** Release 0.9.0 read these numbers from a string too. */
-const FROM_STRING = new Map(Object.entries({ ttlMs: Number, timeoutMs: Number, ifRevision: BigInt }));
+
+/**
+ * The other types that release 0.9.0 understood. Each function returns the converted value, or the value as it is.
+ * @type {Record<string, (value: any) => unknown>}
+ */
+const CONVERSIONS = {
+  ttlMs: toMs,
+  timeoutMs: toMs,
+  ifRevision: (value) => (typeof value === "string" && /^\d+$/.test(value) ? BigInt(value) : value),
+  key: toText,
+  name: toText,
+  prefix: (value) => (typeof value === "bigint" ? `${value}` : toText(value)),
+  identity: (value) => toText(value || ""),
+  namespace: (value) => toText(value || ""),
+  endpoint: (value) => value || "",
+  tokenFile: (value) => (value instanceof URL ? fileURLToPath(value) : Buffer.isBuffer(value) ? `${value}` : value || ""),
+  onError: (value) => value || undefined,
+  // A word for false made the lock shared, which was wrong.
+  shared: (value) => (typeof value === "string" && /^(false|no|off|0)$/i.test(value) ? value : Boolean(value)),
+  exists: (value) => (value === "true" || value === "false" ? value === "true" : value),
+  value: (value) => {
+    if (value?.type === "Buffer" && Array.isArray(value.data)) return Buffer.from(value.data); // a Buffer after JSON
+    return isStringObject(value) || (typeof value === "object" && value?.[Symbol.toPrimitive]) ? `${value}` : value;
+  },
+};
+/** These calls write nothing, so they lose nothing if they share their options with a write. */
+const READS = ["get", "keys", "list", "pages", "watch", "changes", "leader", "observe", "group.replicas"];
+const WRITE_GUARDS = ["whileHeld", "ifRevision"];
 
 /**
  * A guard is an option without which a call is weaker. Each has the empty forms that release 0.9.0 accepted.
@@ -99,8 +126,15 @@ const warned = new Set();
  */
 export function readOptions(call, given, surplus) {
   const known = OPTIONS[call] ?? [];
-  checkNames(call, given, known, known.length ? `Its options are ${known.join(", ")}.` : "It has no options.");
-  checkNames(call, surplus, [], "The call has one argument too many.");
+  const advice = known.length ? `Its options are ${known.join(", ")}.` : "It has no options.";
+  if (!STRICT.includes(call) && hasNoMeaning(call, given, surplus)) {
+    warnOnce(`${call} ignores an argument in the place of its options, such as the index from map. ${advice}`);
+    return /** @type {T} */ ({});
+  }
+  checkNames(call, given, known, advice);
+  const isEmpty = !STRICT.includes(call) && (surplus === null || surplus === false);
+  if (isEmpty) warnOnce(`${call} ignores its last argument. Leave it out.`);
+  else checkNames(call, surplus, [], "The call has one argument too many.");
   /** @type {any} */
   const options = {};
   for (const name of known) {
@@ -108,6 +142,23 @@ export function readOptions(call, given, surplus) {
     if (value !== undefined) options[name] = value;
   }
   return options;
+}
+
+/**
+ * Converts an argument as release 0.9.0 did, with a warning. It does not check the result.
+ * @template T
+ * @param {string} call
+ * @param {string} name
+ * @param {T} value
+ * @returns {T}
+ */
+export function convert(call, name, value) {
+  if (STRICT.includes(call) || !CONVERSIONS[name]) return value;
+  const converted = /** @type {T} */ (CONVERSIONS[name](value));
+  if (Object.is(converted, value)) return value;
+  const advice = converted === undefined ? "Leave it out" : `Pass a ${Buffer.isBuffer(converted) ? "Buffer" : typeof converted}`;
+  warnOnce(`${name} of ${call} has the type ${typeof value}, and is converted. ${advice}.`);
+  return converted;
 }
 
 /**
@@ -140,12 +191,26 @@ function checkNames(call, given, known, advice) {
     const isMethod = !Object.hasOwn(given, name) && typeof given[name] === "function"; // as of an AbortController
     if (known.includes(name) || isMethod) continue;
     const meant = known.find((each) => simplify(each) === simplify(name));
-    check(!meant, `${call} has no option ${name}. Write ${meant}.`);
-    check(!GUARD_NAMES.includes(simplify(name)), `${call} cannot apply ${name} in this place. ${advice}`);
+    const isHarmless = given[name] === undefined || (READS.includes(call) && WRITE_GUARDS.includes(name));
+    check(isHarmless || !meant || given[meant] === given[name], `${call} has no option ${name}. Write ${meant}.`);
+    check(isHarmless || Boolean(meant) || !GUARD_NAMES.includes(simplify(name)), `${call} cannot apply ${name} in this place. ${advice}`);
     // Release 0.9.0 already refused unknown fields of a transaction.
     check(!STRICT.includes(call) && call !== "commit", `${call} has no option ${name}. ${advice}`);
     warnOnce(`${call} ignores the unknown option ${name}. ${advice}`);
   }
+}
+
+/**
+ * Whether the program cannot have meant an argument as an option. A single number may be a revision or a time.
+ * @param {string} call
+ * @param {unknown} given
+ * @param {unknown} surplus
+ */
+function hasNoMeaning(call, given, surplus) {
+  const isFromArray = Array.isArray(surplus) && Number.isInteger(given);
+  if (isFromArray || (surplus instanceof Set && surplus.has(given))) return true;
+  if (given === undefined || surplus !== undefined || isOptions(given)) return false;
+  return given === false || given === "" || (!OPTIONS[call] && (call !== "keys" || given === null));
 }
 
 /**
@@ -172,14 +237,20 @@ function readOption(call, name, value) {
     return warnOnce(message);
   }
   if (isMissing) return undefined;
-  const convert = FROM_STRING.get(name);
-  if (convert && typeof value === "string" && /^\d+$/.test(value)) {
-    warnOnce(`${name} of ${call} is a string. Convert it with ${convert.name}().`);
-    return convert(value);
-  }
+  const converted = convert(call, name, value);
   const type = TYPE_OF.get(name);
-  if (type) checkType(name, value, type);
-  return value;
+  if (type && converted !== undefined) checkType(name, converted, type);
+  return converted;
+}
+
+/** @param {unknown} value */
+function toMs(value) {
+  return (typeof value === "string" || typeof value === "bigint") && Number(value) ? Number(value) : value;
+}
+
+/** @param {unknown} value */
+function toText(value) {
+  return Number.isFinite(value) ? `${value}` : value;
 }
 
 /** @param {string} name */

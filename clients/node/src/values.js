@@ -4,7 +4,7 @@ import { Cache } from "./cache.js";
 import { toBase64, toData, toName, toNumber } from "./data.js";
 import { check, checkType, RevisionCompacted, SynodError } from "./errors.js";
 import { Fencing } from "./fences.js";
-import { readOptions, warnOnce } from "./options.js";
+import { convert, readOptions, warnOnce } from "./options.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
 import { Attempt, Conflict, repeat } from "./updates.js";
 import { readBatches, views } from "./watch.js";
@@ -123,7 +123,7 @@ export class Values {
    */
   async get(key, options) {
     const { atRevision = 0n } = readOptions("get", options, arguments[2]);
-    const { found, value } = await this.#read(toName("key", key), toNumber("atRevision", atRevision));
+    const { found, value } = await this.#read(toName("key", convert("get", "key", key)), toNumber("atRevision", atRevision));
     return found ? toValue(value) : undefined;
   }
 
@@ -132,7 +132,7 @@ export class Values {
    * @param {string} [prefix]
    */
   async keys(prefix = "") {
-    readOptions("keys", arguments[1]);
+    readOptions("keys", arguments[1], arguments[2]);
     if (prefix === null) warnOnce("The prefix of keys is null, so it lists all keys. Pass a string.");
     const { entries } = await this.#list({ ...listRequest(prefix ?? "", PAGE_KEYS, 0n), keysOnly: true });
     return entries.map(({ key }) => key);
@@ -170,7 +170,7 @@ export class Values {
    */
   async put(key, value, conditions) {
     const { ifRevision, whileHeld } = readOptions("put", conditions, arguments[3]);
-    const request = { ...keyRequest(key, ifRevision), value: toBase64(value) };
+    const request = { ...keyRequest(convert("put", "key", key), ifRevision), value: toBase64(convert("put", "value", value)) };
     return BigInt((await this.#write("PutValue", request, new Fencing(whileHeld))).revision);
   }
 
@@ -185,14 +185,14 @@ export class Values {
    * @returns {Promise<Value>}
    */
   async update(key, change, conditions) {
-    toName("key", key);
+    key = toName("key", convert("update", "key", key));
     checkType("change", change, "function");
     const fencing = new Fencing(readOptions("update", conditions, arguments[3]).whileHeld);
     await this.#client.started();
     return repeat(this.#line, [key], async (deadline) => {
       const { found, value } = await this.#read(key, "0", deadline);
       const current = found ? toValue(value) : undefined;
-      const data = toData(await change(current?.data));
+      const data = toData(convert("update", "value", await change(current?.data)));
       try {
         const request = { ...keyRequest(key, current?.revision ?? 0n), value: data.toString("base64") };
         return { data, revision: BigInt((await this.#write("PutValue", request, fencing)).revision) };
@@ -237,7 +237,8 @@ export class Values {
    */
   async delete(key, conditions) {
     const { ifRevision, whileHeld } = readOptions("delete", conditions, arguments[2]);
-    return (await this.#write("DeleteValue", keyRequest(key, ifRevision), new Fencing(whileHeld))).deleted;
+    const request = keyRequest(convert("delete", "key", key), ifRevision);
+    return (await this.#write("DeleteValue", request, new Fencing(whileHeld))).deleted;
   }
 
   /**
@@ -274,7 +275,7 @@ export class Values {
    * @returns {AsyncGenerator<Map<string, Value>, void>}
    */
   async *watch(prefix = "", options) {
-    yield* this.#client.follow(routeOf("watch", prefix), views, readOptions("watch", options, arguments[2]));
+    yield* this.#client.follow(routeOf("watch", convert("watch", "prefix", prefix)), views, readOptions("watch", options, arguments[2]));
   }
 
   /**
@@ -312,7 +313,7 @@ export class Values {
    */
   async *changes(prefix = "", options) {
     let isLogged = false;
-    const batches = this.#batches(prefix, readOptions("changes", options, arguments[2]), ({ message }) => {
+    const batches = this.#batches(convert("changes", "prefix", prefix), readOptions("changes", options, arguments[2]), ({ message }) => {
       if (!isLogged) this.#client.log(message);
       isLogged = true;
     });

@@ -18,7 +18,7 @@ test("a mistake that would drop a guard or change a value is refused, and nothin
   for (const mistake of [
     () => new Client("127.0.0.1:7404"),
     () => new Client({ nameSpace: "a" }),
-    () => new Client({ identity: 1 }),
+    () => new Client({ identity: {} }),
     () => synod.lock("b", 5000),
     () => synod.lock("b", { wait_ms: 0 }),
     () => synod.lock("b", { shared: "false" }),
@@ -38,7 +38,9 @@ test("a mistake that would drop a guard or change a value is refused, and nothin
     () => synod.transact((tx) => tx.delete("k"), { whileHeld: undefined }),
     () => synod.transact((tx) => tx.delete("k", { ifRevision: 1n })),
     () => synod.transact(async function* () {}),
-    () => synod.get(1),
+    () => synod.get(NaN),
+    () => synod.delete("k", 0),
+    () => synod.transact((tx) => tx.put(1, "v")),
     () => synod.get("k", { revision: 1n }),
     () => synod.get("k", { atRevision: null }),
     () => synod.keys("", { atRevision: 1n }),
@@ -75,7 +77,7 @@ test("a mistake that would drop a guard or change a value is refused, and nothin
     () => synod.commit({ when: [{ key: "k", revision: undefined }], then }),
     () => synod.commit({ when: [{ key: "k", revision: 1n, version: 1n }], then }),
     () => synod.commit({ when: [{ key: "k", is: "!=", exists: true }], then }),
-    () => synod.commit({ when: [{ key: "k", exists: "true" }], then }),
+    () => synod.commit({ when: [{ key: "k", exists: "yes" }], then }),
     () => synod.commit({ then: [{ delete: undefined }] }),
     () => synod.commit({ then: [{ delete: "k", ifRevision: 1n }] }),
     () => synod.commit({ then: [{ put: "k", value: "v", boundTo: "a" }] }),
@@ -95,14 +97,27 @@ test("a mistake that earlier releases accepted works, and warns once for each pl
     ["whileHeld", () => synod.update("k", () => "v", { whileHeld: null })],
     ["whileHeld", () => synod.commit({ then, whileHeld: [] })],
     ["ifRevision", () => synod.delete("k", { ifRevision: undefined })],
-    ["BigInt", () => synod.delete("k", { ifRevision: "0" })],
+    ["bigint", () => synod.delete("k", { ifRevision: "0" })],
     ["when", () => synod.commit({ when: [], then })],
     ["boundTo", () => synod.commit({ then: [{ put: "k", value: "v", boundTo: undefined }] })],
     ["atRevision", () => synod.pages("", { atRevision: undefined }).next()],
     ["fromRevision", () => synod.changes("", { fromRevision: undefined, signal: AbortSignal.abort() }).next()],
     ["whileHold", () => synod.put("k", "v", { whileHold: 1 })],
     ["timeout", () => sidecar.client({ timeout: 1 })],
-    ["Number", () => new Client({ ttlMs: "5000" })],
+    ["number", () => new Client({ ttlMs: "5000.0" })],
+    ["number", () => new Client({ timeoutMs: 5000n })],
+    ["identity", () => new Client({ identity: process.pid })],
+    ["tokenFile", () => new Client({ tokenFile: new URL("token", import.meta.url) })],
+    ["key", async () => assert.equal(await synod.put(7, "v"), (await synod.get("7")).revision)],
+    ["value", () => synod.put("k", JSON.parse(JSON.stringify(Buffer.from("v"))))],
+    ["exists", () => synod.commit({ when: [{ key: "k", exists: "true" }] })],
+    ["shared", () => synod.lock("shared", { shared: 1, waitMs: 0 })],
+    ["shared", async () => (await synod.lock("exclusive", { shared: "" })).release()],
+    ["index", () => Promise.all(["k", "l"].map(synod.delete, synod))],
+    ["index", () => Promise.all(["e", "f"].map(synod.leader, synod))],
+    ["options", () => synod.put("k", "v", false)],
+    ["whileHeld", () => synod.get("k", { whileHeld: { name: "a", token: 1n } })],
+    ["ifRevision", () => synod.update("k", () => "v", { ifRevision: undefined })],
     ["bind", async () => (await synod.bind("k")).release()],
   ]) {
     await mistake();
@@ -110,6 +125,7 @@ test("a mistake that earlier releases accepted works, and warns once for each pl
     assert.equal(warnings.length, 1, `${mistake}`);
     assert.match(warnings.pop(), new RegExp(`${word}.* The call is at .*/test/mistakes.js:\\d+`));
   }
+  await synod.close();
 });
 
 test("a setting that is no guard may be empty", async (t) => {
