@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -83,6 +84,7 @@ public final class NamedLocks {
      * client interrupts the task, and keeps the other locks until the task has ended.
      */
     public <R, X extends Exception> R call(Duration wait, Task<R, X> task) throws X, InterruptedException {
+        Objects.requireNonNull(task, "task");
         try (LockSet locks = acquire(wait)) {
             return locks.run(task);
         }
