@@ -123,11 +123,18 @@ export class Attempt {
       get: (key, surplus = undefined) => {
         const data = this.#get(key, surplus);
         data.catch(() => {}); // `run` reports the error, so a forgotten await must not end the process
-        return data;
+        return Object.assign(data, { [Symbol.toPrimitive]: () => this.#refuseUnawaited() });
       },
       put: (key, value, surplus = undefined) => this.#call("tx.put", key, surplus, () => this.#writes.set(key, toData(value))),
       delete: (key, surplus = undefined) => this.#call("tx.delete", key, surplus, () => this.#writes.set(key, undefined)),
     };
+  }
+
+  /** As a number or a string, the promise of a read would be stored as "NaN" or "[object Promise]". */
+  #refuseUnawaited() {
+    const error = invalid("The result of tx.get was used as a value, but it is a promise. Await each tx.get.");
+    this.#failure ??= error;
+    throw error;
   }
 
   /**

@@ -29,6 +29,7 @@ test("a transaction stores nothing after a failure, even an ignored one, or a fo
     [(tx) => tx.get("a b").catch(() => {}), { code: "NAME_INVALID" }],
     [(tx) => assert.throws(() => tx.put("b", 1)), { code: "ARGUMENT_INVALID" }],
     [(tx) => void tx.get("a b"), /Await each/],
+    [(tx) => tx.put("b", `${Number(tx.get("b"))}`) ?? tx.get("c"), /it is a promise/],
     [() => synod.put("other", "", { ifRevision: 1n }), { code: "REVISION_MISMATCH" }],
   ]) {
     let attempts = 0;

@@ -8,6 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -91,6 +93,10 @@ public final class Transaction {
             throw thrown;
         } finally {
             isOver = true;
+        }
+        if (result instanceof Future || result instanceof CompletionStage) {
+            throw new IllegalArgumentException(
+                    "the function has returned a future, so nothing was stored; let it wait for all its work");
         }
         if (lock.hasQueuedThreads() || !lock.tryLock()) {
             throw new IllegalStateException(

@@ -67,6 +67,15 @@ class UpdateTest {
     }
 
     @Test
+    void aFunctionThatReturnsAFutureStoresNothing() {
+        assertThatThrownBy(() -> values.<Object>transact(tx -> {
+            tx.delete("a");
+            return new CompletableFuture<Void>();
+        })).hasMessageContaining("returned a future");
+        assertThat(sidecar.commit.requests()).isEmpty();
+    }
+
+    @Test
     void aTransactionWithAnUnknownOutcomeDoesNotStartAgain() {
         sidecar.commit.nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", true, 0));
 
