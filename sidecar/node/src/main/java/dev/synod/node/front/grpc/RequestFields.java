@@ -381,7 +381,8 @@ final class RequestFields {
     /** Ends the call at once if a list is too long, instead of collecting errors for a million fields. */
     void atMost(String field, int count) {
         if (count > Limits.OPERATIONS_MAX) {
-            invalid(field, "are " + count + "; allowed: at most " + Limits.OPERATIONS_MAX);
+            invalid(field, "of the transaction has %s items; allowed: at most %s. Use fewer keys"
+                    .formatted(count, Limits.OPERATIONS_MAX));
             check();
         }
     }
