@@ -58,8 +58,8 @@ public final class Cache implements AutoCloseable {
     }
 
     /**
-     * Returns the values by their whole keys, in the order of the keys. The map never changes. This call sends
-     * no request, and copies nothing.
+     * Returns the values by their whole keys, in the order of the keys. The map never changes. This call
+     * sends no request, and copies nothing.
      *
      * @throws CoordinationException with the status CANCELLED if the cache or its client is closed
      */
@@ -93,7 +93,9 @@ public final class Cache implements AutoCloseable {
                 || !hasFailed && !now.hasBroken() && client.time().nanos() - listedNanos < LISTED_NANOS);
     }
 
-    /** Ends the cache. A call of the listener that is already running continues, and no further one begins. */
+    /**
+     * Ends the cache. A call of the listener that is already running continues, and no further one begins.
+     */
     @Override
     public void close() {
         closed.complete(null);

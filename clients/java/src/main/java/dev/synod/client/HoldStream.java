@@ -349,8 +349,8 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     }
 
     /**
-     * A granted hold stays until it is dropped, so that the session is not closed under its work. So does a key
-     * without an answer, which the session may have.
+     * A granted hold stays until it is dropped, so that the session is not closed under its work. So does a
+     * key without an answer, which the session may have.
      */
     private void fail(StreamHold hold, CoordinationException why, Loss loss) {
         boolean mayHaveKey = hold.isKey() && over && hold.asked.isDone();

@@ -93,8 +93,8 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Deletes the key, unless another write has replaced it, and waits for that, at most as long as a call may
-     * take. The deletion then continues in the background. Never throws.
+     * Deletes the key, unless another write has replaced it, and waits for that, at most as long as a call
+     * may take. The deletion then continues in the background. Never throws.
      */
     @Override
     public void close() {
@@ -188,7 +188,9 @@ public final class Registration implements AutoCloseable {
                 storedVersion > 0 || !previous.isEmpty() || pending != null && pending.asked.isDone());
     }
 
-    /** Binds the key. Without a valid hold, it reads first, because another process may have the key by now. */
+    /**
+     * Binds the key. Without a valid hold, it reads first, because another process may have the key by now.
+     */
     private void proceed() {
         if (pending != null || reading != null || isClosed()) {
             return;
@@ -341,7 +343,9 @@ public final class Registration implements AutoCloseable {
         proceedAfter(isTemporary ? backoffNanos() : PAUSE_NANOS);
     }
 
-    /** Logs an outage once, and each kind of refusal once. Before the first grant, the caller gets the error. */
+    /**
+     * Logs an outage once, and each kind of refusal once. Before the first grant, the caller gets the error.
+     */
     private void log(CoordinationException why) {
         if (storedVersion > 0
                 && (failure == null || !HoldStreams.isTemporary(why) && why.reason() != failure.reason())) {

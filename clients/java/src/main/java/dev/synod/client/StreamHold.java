@@ -230,8 +230,8 @@ final class StreamHold {
     }
 
     /**
-     * Notifies the work, which then keeps the lock for at most one TTL. A key has no work: it is valid again if
-     * the guarantee returns, and only its registration drops it.
+     * Notifies the work, which then keeps the lock for at most one TTL. A key has no work: it is valid again
+     * if the guarantee returns, and only its registration drops it.
      */
     synchronized void signal(Loss loss) {
         if (!isKey() && isRunning() && lost.complete(loss)) {

@@ -45,7 +45,9 @@ final class TaskWrites {
         return open.get() > 0 || mayHaveWritten || reportsWrite(thrown);
     }
 
-    /** Adds the error of a cancelled task to the interrupt of its caller, if a write may have taken effect. */
+    /**
+     * Adds the error of a cancelled task to the interrupt of its caller, if a write may have taken effect.
+     */
     static InterruptedException explained(InterruptedException interrupted, @Nullable Throwable failure) {
         if (failure != null && reportsWrite(failure)) {
             interrupted.addSuppressed(failure);

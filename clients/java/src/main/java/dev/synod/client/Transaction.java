@@ -79,7 +79,7 @@ public final class Transaction {
         if (!commit.run().succeeded()) {
             throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
                     ErrorReason.ERROR_REASON_REVISION_MISMATCH,
-                    "other writes have changed the keys of the transaction in each attempt; nothing was stored"));
+                    "other writes have changed a key of each attempt; nothing was stored"));
         }
         return result;
     }
@@ -96,11 +96,11 @@ public final class Transaction {
         }
         if (result instanceof Future || result instanceof CompletionStage) {
             throw new IllegalArgumentException(
-                    "the function has returned a future, so nothing was stored; let it wait for all its work");
+                    "the function has returned a future, so nothing was stored; let it wait for its work");
         }
         if (lock.hasQueuedThreads() || !lock.tryLock()) {
             throw new IllegalStateException(
-                    "another thread still uses the transaction, so nothing was stored; let the function wait");
+                    "another thread still uses the transaction, so nothing was stored; wait for that thread");
         }
         lock.unlock(); // the calls of other threads are now visible
         startAgainIfCompacted();

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Lets the updates of a key in one client run one after the other, first come first served. Turns only save
  * attempts: the revisions of the keys decide what is stored. Any thread may use this class.
  *
- * <p>A turn joins the queues of all its keys in one step, so all queues have the same order, and no turns wait
- * for each other in a cycle.
+ * <p>A turn joins the queues of all its keys in one step, so all queues have the same order, and no turns
+ * wait for each other in a cycle.
  */
 final class Turns {
     /** A function that hangs, or that updates its own key, delays the next update only this long. */
@@ -92,7 +92,10 @@ final class Turns {
             return isOver;
         }
 
-        /** Returns when an update last succeeded that was ahead of this one, or ahead of one that it waits for. */
+        /**
+         * Returns when an update last succeeded that was ahead of this one, or ahead of one that it waits
+         * for.
+         */
         long progressNanos() {
             lock.lock();
             try {
@@ -111,7 +114,9 @@ final class Turns {
             }
         }
 
-        /** Leaves the queues. A success also counts if the turn has ended before, because it took too long. */
+        /**
+         * Leaves the queues. A success also counts if the turn has ended before, because it took too long.
+         */
         void end(boolean succeeded) {
             lock.lock();
             try {

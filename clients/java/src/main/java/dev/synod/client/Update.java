@@ -92,7 +92,8 @@ final class Update {
     /**
      * Waits for the turn of a key that the attempt will read next.
      *
-     * @return the timeout of the read. After a wait it is the rest, so that an outage ends all waiters in time
+     * @return the timeout of the read. After a wait it is the rest, so that an outage ends all waiters in
+     *     time
      */
     long takeTurnToRead(String key) {
         return hasTurn(Set.of(key)) ? client.callNanos() : takeTurn(Set.of(key));

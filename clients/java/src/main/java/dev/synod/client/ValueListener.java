@@ -27,7 +27,8 @@ public interface ValueListener {
      * Reports that the watch has ended, because the history that it needs was deleted, or the cluster was
      * created again. List the range again, and start a new watch after the revision of the list.
      *
-     * @param lowestRevision the lowest revision that can still be read; 0 for a cluster that was created again
+     * @param lowestRevision the lowest revision that can still be read; 0 for a cluster that was created
+     *     again
      */
     void onCompacted(long lowestRevision);
 }

@@ -127,8 +127,8 @@ final class ValueWatch implements Watch {
             hasWarnedOfFuture = true;
             client.warn(
                     """
-                            %s, so the watch skips the changes in between; if the cluster was created again, list the \
-                            values again"""
+                            %s, so the watch skips the changes in between; if the cluster was created again, \
+                            list the values again"""
                             .formatted(text));
         }
     }
@@ -147,7 +147,7 @@ final class ValueWatch implements Watch {
                 stream.closeHere();
                 refused(new CoordinationException(Status.Code.OUT_OF_RANGE,
                         ErrorReason.ERROR_REASON_REVISION_COMPACTED,
-                        "the cluster was created again, so the watch cannot continue; list the values again"));
+                        "the cluster was created again, so the watch has ended; list the values again"));
                 return;
             }
             if (message.hasCreated() && message.getRevision() < from - 1) {

@@ -257,9 +257,10 @@ public final class Values {
     }
 
     /**
-     * Runs {@code function}, and stores all its writes at one revision if nobody has changed a key that it has
-     * read. Otherwise it starts again as {@link #update} does, so the function may be called several times, and
-     * should have no other effects. It can read 128 keys, and write 128. If it throws, nothing is stored.
+     * Runs {@code function}, and stores all its writes at one revision if nobody has changed a key that it
+     * has read. Otherwise it starts again as {@link #update} does, so the function may be called several
+     * times, and should have no other effects. It can read 128 keys, and write 128. If it throws, nothing is
+     * stored.
      *
      * @return the result of the function, which may be null
      * @throws CoordinationException as {@link #update} does
@@ -351,9 +352,9 @@ public final class Values {
     }
 
     /**
-     * As {@link #cache(String)}, and calls {@code listener} with the newest view, at the start and after changes,
-     * one call at a time and on a separate thread. The cache does not wait for the listener, so a slow one
-     * skips views. Its exceptions are logged.
+     * As {@link #cache(String)}, and calls {@code listener} with the newest view, at the start and after
+     * changes, one call at a time and on a separate thread. The cache does not wait for the listener, so a
+     * slow one skips views. Its exceptions are logged.
      */
     public Cache cache(String prefix, Consumer<Map<String, KeyValue>> listener) {
         Objects.requireNonNull(listener, "the listener is null");

@@ -2,6 +2,7 @@ package dev.synod.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The keys that a client means by a range in its namespace. The records of groups and jobs are values too,
@@ -54,19 +55,24 @@ public record KeySelection(List<KeyRange> parts) {
 
     /** The selected keys from {@code first} on, for the next page. */
     public KeySelection from(String first) {
-        return new KeySelection(parts.stream()
-                .map(part -> part.from().compareTo(first) < 0 ? new KeyRange(first, part.end()) : part)
-                .toList());
+        return new KeySelection(
+                forEachPart(it -> it.from().compareTo(first) < 0 ? new KeyRange(first, it.end()) : it));
     }
 
     /** One operation for each part. */
     public List<Operation> deletions() {
-        return parts.stream().<Operation>map(Operation.Delete::new).toList();
+        return forEachPart(Operation.Delete::new);
     }
 
     /** One operation for each part. */
     public List<Operation.Range> reads(int limit, boolean keysOnly) {
-        return parts.stream().map(part -> new Operation.Range(part, limit, keysOnly)).toList();
+        return forEachPart(part -> new Operation.Range(part, limit, keysOnly));
+    }
+
+    private <T> List<T> forEachPart(Function<KeyRange, T> make) {
+        List<T> made = new ArrayList<>(parts.size());
+        parts.forEach(part -> made.add(make.apply(part)));
+        return made;
     }
 
     /** The result of one read, from the results of its {@link #reads}. */

@@ -214,8 +214,8 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     /**
-     * Whether a signal has ended the command, or the last program of a script. SIGPIPE and 255, as of ssh, are
-     * ordinary ways to end.
+     * Whether a signal has ended the command, or the last program of a script. SIGPIPE and 255, as of ssh,
+     * are ordinary ways to end.
      */
     private boolean wasKilled() {
         int signal = command.exitValue() - SIGNALLED;

@@ -20,8 +20,8 @@ final class TxnText {
     private static final Pattern COMPARISON =
             Pattern.compile("\\s*(\\S+)\\s+(value|version|mod|create)\\s*(=|!=|<|>)\\s*(.*)", Pattern.DOTALL);
     /**
-     * The rest of an operator such as {@code ==}, which would be compared as a part of the value. A value that
-     * begins like this needs a space before it.
+     * The rest of an operator such as {@code ==}, which would be compared as a part of the value. A value
+     * that begins like this needs a space before it.
      */
     private static final Pattern OPERATOR_REST = Pattern.compile("[=>].*", Pattern.DOTALL);
 
