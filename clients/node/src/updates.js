@@ -76,6 +76,8 @@ export class Attempt {
   /** @type {Map<string, Buffer | undefined>} */
   #writes = new Map();
   #unfinished = 0;
+  /** @type {Set<Promise<unknown>>} */
+  #unawaited = new Set();
   #hasEnded = false;
   /**
    * The first error of a call, which counts even if the function ignores it.
@@ -108,6 +110,7 @@ export class Attempt {
       const result = await work(this.#newTx());
       if (this.#failure) throw this.#failure;
       check(!this.#unfinished, "The function of transact has ended before one of its reads. Await each tx.get.");
+      check(!this.#unawaited.size, "The function of transact has never awaited one of its reads. Await each tx.get.");
       return result;
     } catch (error) {
       if (this.#failure instanceof RevisionCompacted) return new Conflict(this.#failure);
@@ -120,14 +123,28 @@ export class Attempt {
   /** @returns {Tx} */
   #newTx() {
     return {
-      get: (key, surplus = undefined) => {
-        const data = this.#get(key, surplus);
-        data.catch(() => {}); // `run` reports the error, so a forgotten await must not end the process
-        return Object.assign(data, { [Symbol.toPrimitive]: () => this.#refuseUnawaited() });
-      },
+      get: (key, surplus = undefined) => this.#watched(this.#get(key, surplus)),
       put: (key, value, surplus = undefined) => this.#call("tx.put", key, surplus, () => this.#writes.set(key, toData(value))),
       delete: (key, surplus = undefined) => this.#call("tx.delete", key, surplus, () => this.#writes.set(key, undefined)),
     };
+  }
+
+  /**
+   * Records whether the function asks for the result of a read.
+   * @param {Promise<Buffer | undefined>} read
+   * @returns {Promise<Buffer | undefined>}
+   */
+  #watched(read) {
+    read.catch(() => {}); // `run` reports the error, so a forgotten await must not end the process
+    this.#unawaited.add(read);
+    return Object.assign(read, {
+      constructor: undefined, // with the constructor Promise, `await` would not call `then`
+      then: (/** @type {any[]} */ ...handlers) => {
+        this.#unawaited.delete(read);
+        return Promise.prototype.then.call(read, ...handlers);
+      },
+      [Symbol.toPrimitive]: () => this.#refuseUnawaited(),
+    });
   }
 
   /** As a number or a string, the promise of a read would be stored as "NaN" or "[object Promise]". */

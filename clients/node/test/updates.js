@@ -29,6 +29,8 @@ test("a transaction stores nothing after a failure, even an ignored one, or a fo
     [(tx) => tx.get("a b").catch(() => {}), { code: "NAME_INVALID" }],
     [(tx) => assert.throws(() => tx.put("b", 1)), { code: "ARGUMENT_INVALID" }],
     [(tx) => void tx.get("a b"), /Await each/],
+    [async (tx) => (tx.put("b", tx.get("b") ? "old" : "new"), await tx.get("b"), tx.get("c")), /never awaited/],
+    [(tx) => void tx.get("b").then(() => {}), /ended before/],
     [(tx) => tx.put("b", `${Number(tx.get("b"))}`) ?? tx.get("c"), /it is a promise/],
     [() => synod.put("other", "", { ifRevision: 1n }), { code: "REVISION_MISMATCH" }],
   ]) {
@@ -39,6 +41,13 @@ test("a transaction stores nothing after a failure, even an ignored one, or a fo
   assert.throws(() => escaped.delete("a"), /had ended/);
   await assert.rejects(escaped.get("a"), /had ended/);
   assert.deepEqual(await synod.keys(), []);
+});
+
+test("a read counts as awaited in Promise.all, and when it is returned", async () => {
+  await synod.put("a", "1");
+  assert.equal(`${await synod.transact((tx) => Promise.all([tx.get("a"), tx.get("a")]))}`, "1,1");
+  assert.equal(`${await synod.transact((tx) => tx.get("a"))}`, "1");
+  assert.equal(`${await synod.transact(async (tx) => tx.get("a"))}`, "1");
 });
 
 test("a transaction without an answer is not repeated", async (t) => {
