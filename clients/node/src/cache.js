@@ -18,6 +18,7 @@ export class Cache {
   /** @type {ReadonlyMap<string, Readonly<Value>> | undefined} */
   #values;
   #isCurrent = false;
+  #isNotifying = false;
   #closing = new AbortController();
   /** It has its first view, or will get none. */
   #decided = event();
@@ -87,6 +88,23 @@ export class Cache {
     return this.#closing.signal.aborted || this.#client.isClosed();
   }
 
+  /**
+   * Makes one call at a time, until the listener has had the newest view.
+   * @param {Listener} onChange
+   */
+  async #notify(onChange) {
+    this.#isNotifying = true;
+    for (let given; !this.#isClosed && given !== this.values; ) {
+      given = this.values;
+      try {
+        await onChange(given);
+      } catch (error) {
+        this.#client.log(`onChange of the cache of "${this.#prefix}" has failed. ${textOf(error, "stack")}`);
+      }
+    }
+    this.#isNotifying = false;
+  }
+
   /** @param {Listener} [onChange] */
   async #run(onChange) {
     const { follow, log } = this.#client;
@@ -100,12 +118,10 @@ export class Cache {
       try {
         for await (const view of follow(`watch/${encodeURIComponent(this.#prefix)}`, views, { signal, onRetry })) {
           if (this.#isClosed) return;
-          const values = (this.#values = freeze(view));
+          this.#values = freeze(view);
           this.#isCurrent = true;
           logged = "";
-          (async () => onChange?.(values))().catch((error) => {
-            log(`onChange of the cache of "${this.#prefix}" has failed. ${textOf(error, "stack")}`);
-          });
+          if (onChange && !this.#isNotifying) void this.#notify(onChange);
           this.#decided.fire();
         }
       } catch (error) {

@@ -58,6 +58,19 @@ test("a cache keeps its view through an outage and through errors of its listene
   assert.throws(() => cache.values, { code: "CLIENT_CLOSED" });
 });
 
+test("a slow onChange does not delay its cache, and then gets the newest view", async () => {
+  const seen = [];
+  let goOn;
+  const cache = await synod.cache("", { onChange: (values) => (seen.push(values.size), new Promise((resolve) => (goOn = resolve))) });
+  for (const key of ["a", "b"]) await synod.put(key, "");
+  await until(() => cache.get("b"));
+  assert.deepEqual(seen, [0]);
+  goOn();
+  await until(() => seen.length > 1);
+  assert.deepEqual(seen, [0, 2]);
+  await cache.close();
+});
+
 test("a cache fails like a read at its start, and outlasts a later refusal", async (t) => {
   await assert.rejects(synod.cache("a b"), { code: "NAME_INVALID" });
   const view = `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify({ snapshot: { values: [] }, revision: "1" })}\n`;
