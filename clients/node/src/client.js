@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { checkWork, runBlock } from "./block.js";
+import { checkWork, enclosingBlocks, runBlock } from "./block.js";
 import { Candidate } from "./candidate.js";
 import { Claim } from "./claim.js";
 import { Claims } from "./claims.js";
@@ -360,6 +360,7 @@ export class Client extends Values {
   async #acquire(claim, signal) {
     signal?.throwIfAborted();
     this.#claims.add(claim);
+    if (claim.target === "key") for (const { writes } of enclosingBlocks()) writes.addKey(claim);
     const cancel = () => this.#claims.cancel(claim);
     signal?.addEventListener("abort", cancel);
     await claim.decided.fired;

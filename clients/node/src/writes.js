@@ -11,6 +11,12 @@ export class Writes {
     write.catch((error) => error.maybeApplied || this.#count--);
   }
 
+  /** @param {import("./claim.js").Claim} claim of a key, which stores its value when it is asked for */
+  addKey(claim) {
+    this.#count++;
+    void claim.decided.fired.then(() => claim.asked || this.#count--);
+  }
+
   /**
    * Changes the error itself, because programs compare it with the reason of their signal.
    * @param {unknown} error
