@@ -34,9 +34,11 @@ export class Claim {
   /**
    * Of a key: the registration that binds it again after a loss, and that decides when this claim is dropped.
    * It has the numbers and keys of the latest sessions in which it has asked for the key.
-   * @type {{ sessionIds: string[] } | undefined}
+   * @type {{ sessionIds: string[], hasStored: boolean } | undefined}
    */
   keeper;
+  /** Of a key: it has ended for a passing reason, and its registration makes another claim. */
+  postponed = false;
   /** Whether the work of a shard must end, although its hold stays valid. */
   moving = false;
   /** Whether the application got the token. */

@@ -93,14 +93,6 @@ export class Claims {
     return this.#outage ?? (this.#session?.leftMs() ? undefined : this.#session?.delay());
   }
 
-  /**
-   * Why a wait is not granted, apart from a holder, if that is known.
-   * @param {Claim} claim
-   */
-  obstacleOf(claim) {
-    return this.obstacle ?? this.#waits.get(claim);
-  }
-
   /** @param {Claim} claim */
   add(claim) {
     if (this.closed || (this.stopping && claim.isAssigned)) throw closed();
@@ -228,7 +220,7 @@ export class Claims {
    */
   #limit(claim, queue) {
     const fail = () => {
-      const obstacle = this.obstacleOf(claim) ?? claim.session?.delay();
+      const obstacle = this.obstacle ?? this.#waits.get(claim) ?? claim.session?.delay();
       this.cancel(claim, notGranted(claim.name, claim.waitMs, obstacle));
     };
     const atLimit = () => {
@@ -312,12 +304,26 @@ export class Claims {
     if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
     if (late || !isPassing(error)) return this.cancel(claim, error);
+    if (claim.keeper?.hasStored) {
+      this.#handBack(claim, error);
+      return this.#proceed();
+    }
     const isInBackground = claim.isAssigned || claim.keeper;
     if (isInBackground && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
       this.settings.log(keepsTrying(claim, error));
     }
     this.#waits.set(claim, error);
     this.#postponed.add(claim);
+  }
+
+  /**
+   * Another process may take the key meanwhile, so a registration must read it before the put is repeated.
+   * @param {Claim} claim
+   * @param {SynodError} error
+   */
+  #handBack(claim, error) {
+    claim.postponed = true;
+    this.#end(claim, error);
   }
 
   /** @param {number} count */
@@ -351,6 +357,7 @@ export class Claims {
     }
     this.#unsent = new Set([...waits, ...this.#postponed, ...this.#unsent]);
     this.#postponed.clear();
+    for (const claim of this.#waits.keys()) if (claim.keeper?.hasStored) this.#handBack(claim, error);
     this.#reconnection = new Alarm().set(RETRY_MS, () => {
       this.#reconnection = undefined;
       this.#proceed();

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { enclosingBlocks } from "./block.js";
 import { Claim } from "./claim.js";
 import { CLAIM_BYTES_MAX, toBase64 } from "./data.js";
 import { asMaybeApplied, closed, isTemporary, keepsTrying, SynodError } from "./errors.js";
 import { readOptions } from "./options.js";
 import { CHANGED } from "./session.js";
-import { atMost } from "./waiting.js";
+import { Alarm } from "./waiting.js";
 
 const PAUSE_MS = 1000;
 /** The pause after a loss that follows another one, and between the reads after a loss. */
@@ -28,17 +29,22 @@ export class Registration {
    */
   #stored;
   /**
-   * The claim for which calls of `set` wait. Only one is sent at a time, so that the last value wins.
-   * @type {Claim | undefined}
+   * The answers to the calls of `set` that wait. Only one claim is sent at a time, so that the last value wins.
+   * @type {Set<(error?: SynodError) => void>}
    */
-  #next;
+  #calls = new Set();
+  /**
+   * The latest temporary reason for which the value is not stored.
+   * @type {SynodError | undefined}
+   */
+  #obstacle;
   /** Aborts at a `set` or the end, and is replaced with each claim. */
   #interruption = new AbortController();
   #closing = new AbortController();
   /** @type {SynodError | undefined} */
   #closed;
   /** @type {NonNullable<Claim["keeper"]>} */
-  #keeper = { sessionIds: [] };
+  #keeper = { sessionIds: [], hasStored: false };
   #isStandingBy = false;
   #logged = "";
   #lostMs = -Infinity;
@@ -80,14 +86,9 @@ export class Registration {
     const request = { key: this.key, value: toBase64(value, CLAIM_BYTES_MAX) };
     if (this.#closed) throw this.#closed;
     this.#request = request;
-    if (this.#isStandingBy) return;
-    const claim = (this.#next ??= this.#newClaim());
-    claim.request = request;
-    this.#interruption.abort();
-    await atMost(this.#sidecar.timeoutMs, claim.decided.fired);
-    if (hasStored(claim) || this.#isStandingBy) return;
-    const late = new SynodError(`The value of "${this.key}" is not stored yet, and the client keeps trying.`, "UNAVAILABLE", { unavailable: true });
-    throw asMaybeApplied(claim.error ?? this.#claims.obstacleOf(this.#claim) ?? late);
+    const write = this.#isStandingBy ? Promise.resolve() : this.#store();
+    for (const { writes } of enclosingBlocks()) writes.add(write);
+    await write;
   }
 
   /** Deletes the key, unless another process has replaced it. It does not wait for the end of an outage, and never rejects. */
@@ -106,30 +107,44 @@ export class Registration {
     this.#claims.onClose.delete(this.#stop);
     this.#interruption.abort();
     this.#closing.abort();
-    this.#next?.end(this.#closed);
+    for (const answer of this.#calls) answer(this.#closed);
     this.#claims.cancel(this.#claim, this.#closed);
     this.#stored?.drop();
     this.#claims.unpin(this.#keeper);
   };
 
-  #newClaim() {
-    return Object.assign(new Claim(this.key, this.#request, Infinity), { keeper: this.#keeper });
+  /** @returns {Promise<void>} */
+  #store() {
+    return new Promise((resolve, reject) => {
+      const answer = (/** @type {SynodError | undefined} */ error) => {
+        alarm.clear();
+        this.#calls.delete(answer);
+        if (error) reject(asMaybeApplied(error));
+        else resolve();
+      };
+      const alarm = new Alarm().set(this.#sidecar.timeoutMs, () => {
+        const late = new SynodError(`The value of "${this.key}" is not stored yet, and the client keeps trying.`, "UNAVAILABLE", { unavailable: true });
+        answer(this.#claims.obstacle ?? this.#obstacle ?? late);
+      });
+      this.#calls.add(answer);
+      this.#interruption.abort();
+    });
   }
 
   async #run() {
     for (;;) {
-      const claim = this.#claim;
+      const [claim, calls] = [this.#claim, [...this.#calls]];
       await claim.decided.fired;
       if (this.#closed) return;
+      if (!claim.postponed) for (const answer of calls) answer(hasStored(claim) ? undefined : claim.error);
       if (hasStored(claim)) await this.#keep(claim);
       else if (this.#stored) await this.#pauseAfter(claim);
       else return this.#stop(); // `register` reports the error
-      if (!this.#stored?.leftMs()) await this.#awaitFreeKey();
+      await this.#awaitFreeKey();
       if (this.#closed) return;
       this.#isStandingBy = false;
       this.#interruption = new AbortController();
-      this.#claim = this.#next ?? this.#newClaim();
-      this.#next = undefined;
+      this.#claim = Object.assign(new Claim(this.key, this.#request, Infinity), { keeper: this.#keeper });
       this.#claims.add(this.#claim);
     }
   }
@@ -142,6 +157,8 @@ export class Registration {
     const { signal } = this.#interruption;
     this.#stored?.drop(); // this deletes nothing, because the key has another revision now
     this.#stored = claim;
+    this.#keeper.hasStored = true;
+    this.#obstacle = undefined;
     this.#claims.unpin(this.#keeper, claim.session);
     this.#logged = "";
     await new Promise((resolve) => {
@@ -169,36 +186,48 @@ export class Registration {
     this.#claims.settings.log(`Another write has replaced the key "${this.key}". The client binds it again when no other process has it.`);
     this.#stored?.drop();
     this.#claims.unpin(this.#keeper);
-    this.#next?.end();
-    this.#next = undefined;
+    for (const answer of this.#calls) answer();
   }
 
-  /** Returns when no other process has the key, or the registration is closed. */
+  /**
+   * Returns when no other process has the key, or the registration is closed. A hold that looks valid proves nothing,
+   * because the notice of its end may be under way.
+   */
   async #awaitFreeKey() {
     const request = { namespace: this.#claims.settings.namespace, key: this.key };
     for (let pauseMs = 0; ; ) {
       await this.#pause(this.#isStandingBy ? PAUSE_MS : pauseMs, this.#closing);
       if (this.#closed) return;
       try {
+        const hadEnded = this.#stored?.ended;
         const { found, value } = await this.#sidecar.callOnce("ValueService/GetValue", request, READ_MS);
+        if (this.#stored?.ended !== hadEnded) continue; // the answer may be older than that change
         if (!found || value.boundSessionId === "0") return;
         // A standby leaves the key even to its own session, in which another registration may have it.
         if (!this.#isStandingBy && this.#keeper.sessionIds.includes(value.boundSessionId)) return;
         this.#standBy();
       } catch (cause) {
         const error = this.#sidecar.failure(cause);
-        // A client that may only write must stay registered too.
-        if (this.#closed || (!this.#isStandingBy && error.reason === "PERMISSION_DENIED")) return;
-        if (this.#isStandingBy || !isTemporary(error)) this.#report(error);
+        // A client that may only write must stay registered too. The put reports any other refusal.
+        if (this.#closed || (!this.#isStandingBy && !isTemporary(error))) return;
+        if (this.#isStandingBy) this.#report(error);
+        else this.#obstacle = error;
         pauseMs = isTemporary(error) ? REPEAT_MS : PAUSE_MS;
       }
     }
   }
 
-  /** @param {Claim} claim a refused one */
+  /** @param {Claim} claim a refused or postponed one */
   async #pauseAfter(claim) {
+    const error = /** @type {SynodError} */ (claim.error);
+    if (claim.postponed) {
+      // All its sessions stay pinned, because any of them may have the key.
+      this.#obstacle = error;
+      if (isTemporary(error) && !error.unavailable) this.#report(error);
+      return this.#pause(REPEAT_MS, this.#closing);
+    }
     this.#claims.unpin(this.#keeper, this.#claims.session);
-    this.#report(/** @type {SynodError} */ (claim.error));
+    this.#report(error);
     await this.#pause(PAUSE_MS);
   }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { Socket } from "node:net";
 import { test } from "node:test";
-import { call, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
+import { breakLock, call, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
 import { startScript } from "./script.js";
 
 /** No session of these tests ends by itself. */
@@ -66,6 +67,54 @@ test("a registration leaves its key to a process that has bound it, also during 
   await until(() => registration.isRegistered);
   assert.equal(await history(start), "start a rival - c");
   await registration.close();
+});
+
+test("set leaves the key to another process before the notice of that has arrived", async (t) => {
+  const proxy = await startProxy(t);
+  const registration = await proxy.client({ ttlMs }).register("k", "a");
+  proxy.silence();
+  const rival = await synod.bind("k", "rival");
+  assert.ok(registration.isRegistered);
+  await registration.set("b");
+  assert.ok(rival.held && !registration.isRegistered);
+  proxy.cut();
+  await Promise.all([registration.close(), rival.release()]);
+});
+
+for (const [hasRival, expected] of [[false, "start a b"], [true, "start a rival"]]) {
+  test(`a set whose session is given up reads the key again: ${expected}`, async (t) => {
+    const proxy = await startProxy(t);
+    const start = await synod.put("k", "start");
+    const client = proxy.client({ ttlMs });
+    const registration = await client.register("k", "a");
+    proxy.silence();
+    const writes = t.mock.method(Socket.prototype, "write");
+    const changed = registration.set("b");
+    await until(() => writes.mock.calls.some(({ arguments: [line] }) => `${line}`.startsWith('{"hold"')));
+    if (hasRival) await synod.bind("k", "rival");
+    proxy.cut();
+    await changed;
+    assert.equal(await history(start), expected);
+    await Promise.all([client.close(), synod.close()]);
+  });
+}
+
+test("the loss of a block reports its writes through a bound key", async () => {
+  const registration = await synod.register("k", "a");
+  for (const [write, maybeApplied] of [
+    [() => synod.bind("bound", ""), true],
+    [() => synod.register("registered", ""), true],
+    [() => registration.set("b"), true],
+    [() => assert.rejects(synod.bind("a b", "")), false],
+  ]) {
+    const block = synod.withLock("lock", {}, async (hold) => {
+      await write();
+      await breakLock("lock");
+      await until(() => !hold.held);
+    });
+    await assert.rejects(block, { name: "LockLost", maybeApplied });
+  }
+  await synod.close();
 });
 
 test("a timeout of set reports the last refusal", async (t) => {
