@@ -7,6 +7,7 @@ import sys
 import threading
 import time
 from contextlib import suppress
+from http.client import parse_headers
 
 from synod_client import Client
 
@@ -94,6 +95,8 @@ class Script:
 
     def _serve(self):
         self._socket = self._listener.accept()[0]
+        if self.opened.get("boundKeys"):
+            threading.Thread(target=self._answer_reads, daemon=True).start()
         with self._listener, self._socket, self._socket.makefile("rb") as lines, suppress(OSError):
             while lines.readline().strip():
                 pass
@@ -108,6 +111,15 @@ class Script:
                     return
                 else:
                     self.requests.put(message)
+
+    def _answer_reads(self):
+        """A registration reads its key before a put. It finds none."""
+        with suppress(OSError):
+            while True:
+                with self._listener.accept()[0] as connection, connection.makefile("rb") as lines:
+                    lines.readline()
+                    lines.read(int(parse_headers(lines).get("Content-Length", 0)))
+                    connection.sendall(b'HTTP/1.1 200 OK\r\nContent-Length: 15\r\n\r\n{"found":false}')
 
     def send(self, **message):
         self._socket.sendall(json.dumps(message).encode() + b"\n")

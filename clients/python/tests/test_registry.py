@@ -81,6 +81,18 @@ def test_a_replaced_process_leaves_the_key_alone_until_it_is_free(synod, caplog,
         assert synod.get("k").data == b"draining"
 
 
+def test_set_leaves_the_key_to_another_process_before_the_notice_of_that_has_arrived(synod):
+    proxy = Proxy()
+    with Client(proxy.endpoint, ttl=3600) as client, client.register("k", "old") as old:
+        old.set("busy")
+        proxy.silence()
+        with synod.register("k", "new"):
+            assert old.is_registered
+            old.set("draining")
+            assert (synod.get("k").data, old.is_registered) == (b"new", False)
+            proxy.cut()
+
+
 def test_a_key_that_is_replaced_before_its_grant_is_no_error():
     script = Script(boundKeys=True)
     with ThreadPoolExecutor() as pool, script.client as client:

@@ -102,7 +102,6 @@ class Binder:
                 await Caller(self._calls, blocking).wait(self.changes, hold._ask(object()))
                 if _reason(hold) not in _OVERWRITTEN:  # otherwise it was bound, if only for a moment
                     hold._outcome()
-            self._free_until = -math.inf
             start_thread("synod-registration", self._run)
             return Registration(self)
         except BaseException:
@@ -115,7 +114,7 @@ class Binder:
             return True
         # The put of set() ends the previous hold, which the sidecar may report before the next grant.
         claim = bound._claim
-        if _reason(bound) == "REPLACED" and self._next is not bound and not claim.released:
+        if _reason(bound) == "REPLACED" and self._next is not bound and self._next._claim.asked and not claim.released:
             return bool(claim.guarantee and claim.guarantee.left() and not self._is_over())
         return self._bound.held
 
@@ -169,12 +168,14 @@ class Binder:
         return Hold(lambda: self._session, claim)
 
     def _may_put(self) -> bool:
-        """After a loss, another process may have the key, so a read comes first."""
-        return now() < self._free_until or self._bound.held
+        """A read comes first, also while the hold looks valid: the notice of its end may be under way."""
+        return now() < self._free_until
 
     def _admit(self, number: int, key: int) -> bool:
         if not self._may_put():
             return False
+        if self._free_until < math.inf:
+            self._free_until = -math.inf  # a read allows one put
         if (number, key) not in self._own_sessions:
             self._own_sessions.append((number, key))
         return True
@@ -213,7 +214,7 @@ class Binder:
         """Returns when the key belongs to no session."""
         log.warning("Another write has replaced the key %r. This registration waits until it is free.", self.key)
         self._bound._leave(None)
-        self._stands_by, self._free_until = True, -math.inf
+        self._stands_by = True
         self.changes.notify()
         while not self._is_over():
             self.changes.wait(partial(self._until, now() + _PAUSE_SECONDS))
@@ -248,6 +249,7 @@ class Binder:
     def _bind(self) -> bool:
         """Returns False if another process has the key."""
         self._round += 1
+        self._free_until = -math.inf
         request = self._wanted
         hold = self._next = self._new_hold(request, None)
         try:
