@@ -133,6 +133,8 @@ def test_a_candidate_stands_for_the_leadership_that_it_has_when_the_call_begins(
         (lambda synod: synod.put_async("k", ""), True),
         (lambda synod: asyncio.create_task(synod.put_async("k", "")), True),
         (lambda synod: asyncio.to_thread(synod.put, "k", ""), True),
+        (lambda synod: synod.bind("k").acquire_async(), True),
+        (lambda synod: asyncio.to_thread(synod.bind("k").acquire), True),
         (lambda synod: asyncio.to_thread(synod.get, "k"), False),
     ],
 )

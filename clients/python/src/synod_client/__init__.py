@@ -1,12 +1,13 @@
 """Locks, elections, jobs, groups and small values from a Synod sidecar. Start with `Client`."""
 
 from ._arguments import escape
+from ._bound_key import BoundKey
 from ._cache import Cache
 from ._candidate import Candidate
 from ._client import Client
 from ._errors import AccessDenied, InvalidArgument, LockLost, LockTimeout, RevisionCompacted, SynodError, Unavailable
 from ._group import Group, GroupView, Replica
-from ._hold import BoundKey, Fence, Hold, LockSet, current_hold
+from ._hold import Fence, Hold, LockSet, current_hold
 from ._job import Run
 from ._membership import Shard
 from ._registration import Registration

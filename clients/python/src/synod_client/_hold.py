@@ -309,20 +309,6 @@ class LockSet(Hold):
         return [Fence(name, token) for name, token in self.tokens.items()]
 
 
-class BoundKey(Hold):
-    """A key that exists until it is released or its session ends. `lost` is also set if another write changes it."""
-
-    @property
-    def token(self) -> int:
-        """Raises, because a key keeps nobody out."""
-        raise InvalidArgument("A bound key has no fencing token. Compare its revision instead.", "ARGUMENT_INVALID")
-
-    @property
-    def revision(self) -> int:
-        """The revision at which the key was stored."""
-        return self._granted().token
-
-
 def current_hold() -> Hold:
     """Returns the hold of the innermost block or `locked` function that the caller runs in."""
     for claim in reversed(entered.get()):

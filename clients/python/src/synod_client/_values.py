@@ -8,11 +8,11 @@ from functools import partial
 from itertools import groupby
 
 from ._arguments import checked_key, checked_number, checked_wait, key_request
+from ._bound_key import BoundKey
 from ._cache import Cache, OnChange
 from ._calls import Async, Caller, Calls, call_began, run_blocking, takes_arguments_at_once
 from ._claim import Claim
 from ._errors import RevisionCompacted, SynodError, log
-from ._hold import BoundKey
 from ._registration import Binder, Registration
 from ._sidecar import Message
 from ._transaction import Batch, Change, Listing, to_change, to_entry
