@@ -168,7 +168,7 @@ func (r *Registration) admit(ctx context.Context, h *Hold, token string) error {
 	}
 	r.claims[s] = h
 	s.keepFor(r, true)
-	if r.hasBound && !r.isHeld() {
+	if r.hasBound { // also while the hold looks valid, because the notice of its end may be under way
 		if err := r.checkOwner(withToken(ctx, token), s); err != nil {
 			return err
 		}
@@ -179,8 +179,8 @@ func (r *Registration) admit(ctx context.Context, h *Hold, token string) error {
 	return nil
 }
 
-// checkOwner fails with REPLACED if another process has bound the key since the loss. It reads over the connection of
-// the session, because the others of the client may still be silent after an outage.
+// checkOwner fails with REPLACED if another process has bound the key. It reads over the connection of the
+// session, because the others of the client may still be silent after an outage.
 func (r *Registration) checkOwner(ctx context.Context, s *session) error {
 	c := r.client
 	limited, cancel := context.WithTimeoutCause(ctx, min(max(c.ttl/4, registrationDelay), patience), c.silent())

@@ -1,6 +1,7 @@
 package synod_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"sync/atomic"
@@ -59,6 +60,21 @@ func testRegistrations(t *testing.T, sidecar *synodtest.Sidecar) {
 		is(t, <-gap, nil)
 		equal(t, entry("set").Version, 21)
 		equal(t, log.count("synod"), 0)
+	})
+
+	t.Run("Set leaves the key to another process before the notice of that has arrived", func(t *testing.T) {
+		p, log := startProxy(t, sidecar), &logLines{}
+		old := must(client(t, synod.Endpoint(p.endpoint), log.option()).Register(ctx, "late", []byte("old")))
+		p.answers.Lock()
+		must(client(t).Register(ctx, "late", []byte("new")))
+		limited, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+		defer cancel()
+		err := old.Set(limited, []byte("draining"))
+		p.answers.Unlock()
+		is(t, err, context.DeadlineExceeded)
+		is(t, old.Set(ctx, []byte("draining")), nil)
+		equal(t, string(entry("late").Data), "new")
+		log.await("has replaced")
 	})
 
 	for name, isCutOff := range map[string]bool{"connected": false, "cut-off": true} {
