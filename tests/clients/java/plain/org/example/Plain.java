@@ -79,7 +79,8 @@ public final class Plain {
         });
         require(c.values().get("accounts/b").orElseThrow().value().text().equals("30"), "the transfer");
 
-        try (Registration registration = c.values().register("services/web/web-0", Value.of("http://web-0:8000"))) {
+        try (Registration registration = c.values().register("services/web/web-0",
+                Value.of("http://web-0:8000"))) {
             registration.set(Value.of("http://web-0:8000 draining"));
         }
         try (Cache servers = c.values().cache("services/web/")) {   // keep it as long as your program runs

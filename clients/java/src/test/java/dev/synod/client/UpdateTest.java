@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -105,7 +106,7 @@ class UpdateTest {
             tx.delete("a");
             var read = CompletableFuture.supplyAsync(() -> tx.get("b"));
             await().until(() -> !sidecar.get.requests().isEmpty());
-            return read;
+            return List.of(read);
         })).isInstanceOf(IllegalStateException.class);
 
         assertThat(sidecar.commit.requests()).isEmpty();

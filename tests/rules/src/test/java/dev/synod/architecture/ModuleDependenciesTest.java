@@ -22,7 +22,8 @@ final class ModuleDependenciesTest {
             new Rule("dev.synod.spec", "dev.synod.job"),
             // Applications get all of these on their class path.
             new Rule("dev.synod.client", "dev.synod.api", "dev.synod.claim", "dev.synod.coordination.v1",
-                    "io.grpc", "com.google.protobuf", "com.google.rpc"),
+                    "io.grpc", "com.google.protobuf", "com.google.rpc",
+                    "com.google.errorprone.annotations"), // comes with gRPC
             new Rule("dev.synod.shedlock", "dev.synod.client", "dev.synod.coordination.v1",
                     "net.javacrumbs.shedlock.core", "net.javacrumbs.shedlock.support", "org.slf4j"),
             new Rule("dev.synod.spring", "dev.synod.client", "dev.synod.shedlock", "net.javacrumbs.shedlock",
