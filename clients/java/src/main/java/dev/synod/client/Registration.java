@@ -189,15 +189,15 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Binds the key. Without a valid hold, it reads first, because another process may have the key by now.
+     * Binds the key. After the first time, it reads first, because another process may have the key by now.
+     * A hold that looks valid proves nothing: the notice of its end may be under way.
      */
     private void proceed() {
         if (pending != null || reading != null || isClosed()) {
             return;
         }
         cancel.run();
-        StreamHold now = bound;
-        if (storedVersion == 0 || now != null && !now.ended.isDone() && now.leftNanos() > 0) {
+        if (storedVersion == 0) {
             bind();
         } else {
             read();
@@ -269,6 +269,8 @@ public final class Registration implements AutoCloseable {
         unbind();
         if (isReplaced(hold) && storedVersion == wantedVersion) {
             standBy();
+        } else if (isReplaced(hold)) {
+            proceedAfter(0); // a read that is under way may be older than this change
         } else {
             client.warn("%s is lost, and the client binds the key again: %s".formatted(this,
                     hold.ended.join().map(Throwable::getMessage).orElse("")));
@@ -325,8 +327,11 @@ public final class Registration implements AutoCloseable {
     }
 
     private void readFailed(CoordinationException why) {
-        if (!isStandingBy && why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED) {
-            bind(); // a client that may only write must stay registered too
+        boolean isRefused = why.reason() == ErrorReason.ERROR_REASON_PERMISSION_DENIED
+                || why.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
+        if (!isStandingBy && isRefused) {
+            // A client that may only write must stay registered too. The put reports a bad token.
+            bind();
             return;
         }
         log(why);

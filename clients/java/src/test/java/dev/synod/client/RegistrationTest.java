@@ -60,6 +60,19 @@ class RegistrationTest {
     }
 
     @Test
+    void setLeavesTheKeyToAnotherProcessBeforeTheNoticeOfThatHasArrived() throws Exception {
+        Registration registration = registered();
+        sidecar.boundSession = 99;
+
+        registration.set(Value.of("second"));
+
+        assertThat(registration.isRegistered()).isFalse();
+        sidecar.confirm(1, JobOutcome.JOB_OUTCOME_UNSPECIFIED);
+        sidecar.boundSession = 0;
+        asked("second");
+    }
+
+    @Test
     void bindsAgainWithoutTheRightToRead() throws Exception {
         registered();
         sidecar.refusesReads = true;
