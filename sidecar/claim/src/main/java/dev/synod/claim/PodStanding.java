@@ -35,6 +35,7 @@ public final class PodStanding {
     /** The jobs that have had their trial since the pod was last ready. */
     private final Set<String> tried = new TreeSet<>();
     private boolean isCopy;
+    private boolean hasLeftWorkload;
     private boolean isReady = true;
     private boolean hasBeenReady;
     /** When its readiness last changed, or its application started. */
@@ -60,6 +61,14 @@ public final class PodStanding {
         }
     }
 
+    /**
+     * Takes whether the pod has left its workload while other pods remain there. Such a pod has the standing
+     * of a copy: it hands all its work over, and takes none.
+     */
+    public void leftWorkload(boolean hasLeft) {
+        hasLeftWorkload = hasLeft;
+    }
+
     /** A new client asks for work. The sidecar outlives the application, so this is how it sees a restart. */
     public void clientStarted() {
         hasRestarted = hasStarted;
@@ -74,7 +83,7 @@ public final class PodStanding {
 
     /** The standing for work without a trial, such as a leadership. */
     public Standing current() {
-        if (isCopy) {
+        if (isCopy || hasLeftWorkload) {
             return Standing.COPY;
         }
         return isReady ? Standing.READY : Standing.NOT_READY;

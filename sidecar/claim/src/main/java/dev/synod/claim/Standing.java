@@ -8,6 +8,6 @@ public enum Standing {
     NOT_READY,
     /** It is not ready, but may become ready by working. It gets one shard, or one run of a job. */
     ON_TRIAL,
-    /** It is a copy, as from {@code kubectl debug}, and gets no work. */
+    /** It is a copy, as from {@code kubectl debug}, or has left its workload. It gets no work. */
     COPY
 }

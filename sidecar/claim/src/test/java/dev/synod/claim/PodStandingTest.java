@@ -84,6 +84,17 @@ final class PodStandingTest {
     }
 
     @Test
+    void aPodGetsNoWorkWhileItHasLeftItsWorkload() {
+        pod.leftWorkload(true);
+        pod.observe(false, true);
+        assertThat(pod.current()).isEqualTo(Standing.COPY);
+
+        pod.leftWorkload(false);
+
+        assertThat(pod.current()).isEqualTo(Standing.READY);
+    }
+
+    @Test
     void aCopyGetsNoTrial() {
         pod.observe(true, false);
 
