@@ -9,17 +9,16 @@ import java.util.function.LongSupplier;
  *
  * <ol>
  *   <li>A pod is ready until the sidecar observes something else. So work goes on without an operator.
- *   <li>A pod that has not been ready since its application started is on trial after a minute, because its
- *   readiness may wait for its first work. A pod that its liveness probe restarts sooner disturbs no other
- *   one.
- *   <li>A pod that waits for the {@link WorkProbe} is on trial at once, for the work that the probe checks.
- *   After a restart it waits 10 s, so that a crash loop does not take work from others each time.
+ *   <li>A pod that has been unready for a minute is on trial, because its readiness may wait for work. A pod
+ *   that waits for the {@link WorkProbe} is on trial at once.
+ *   <li>A trial that ends without readiness is repeated after a backoff. Restarts of the application reset
+ *   neither the minute nor the backoff, so a crash loop gets its trials, and no more than these.
  * </ol>
  *
  * <p>Not thread-safe.
  */
 public final class PodStanding {
-    /** How long a pod is not ready before its trial. */
+    /** How long a pod is not ready before its first trial. */
     public static final long TRIAL_AFTER_NANOS = 60_000_000_000L;
     /** What a copy tells its user. */
     public static final String OF_COPY = """
@@ -27,38 +26,54 @@ public final class PodStanding {
             kubectl debug does. To allow that, give it the labels synod.dev/agent-of and \
             synod.dev/candidate of its original, as far as that has them""";
 
-    private static final long RESTART_NANOS = 10_000_000_000L;
+    private static final long FIRST_BACKOFF_NANOS = 10_000_000_000L;
+    private static final long BACKOFF_NANOS_MAX = 300_000_000_000L;
     private static final int TRIED_MAX = 256;
+
+    private enum Readiness {
+        /** It looks ready, but its application has just started, and the operator's report may be late. */
+        ASSUMED,
+        /** It has not been ready since its application started. */
+        STARTING,
+        READY,
+        /** It has been ready, and no longer is. */
+        LOST
+    }
 
     private final LongSupplier clock;
     private final WorkProbe probe = new WorkProbe();
+    private final CrashCounts crashCounts = new CrashCounts();
     /** The jobs that have had their trial since the pod was last ready. */
     private final Set<String> tried = new TreeSet<>();
     private boolean isCopy;
     private boolean hasLeftWorkload;
-    private boolean isReady = true;
-    private boolean hasBeenReady;
-    /** When its readiness last changed, or its application started. */
-    private long changedNanos;
-    private boolean hasStarted;
-    private boolean hasRestarted;
+    private Readiness readiness = Readiness.ASSUMED;
+    /** When it entered that state. */
+    private long enteredNanos;
+    /** When its last trial ended, and the backoff after that; 0 if it has had none since it was ready. */
+    private long trialEndedNanos;
+    private long backoffNanos;
 
     /** Creates the standing of a pod that has just started, on a monotonic clock. */
     public PodStanding(LongSupplier clock) {
         this.clock = clock;
-        this.changedNanos = clock.getAsLong();
+        this.enteredNanos = clock.getAsLong();
+        this.trialEndedNanos = enteredNanos;
     }
 
     /** Takes what Kubernetes shows of the pod. */
     public void observe(boolean copy, boolean ready) {
         isCopy = copy;
-        if (ready != isReady) {
-            // A new pod looks ready until the operator's report arrives, so a short time does not count.
-            hasBeenReady |= isReady && hasLasted();
-            isReady = ready;
-            changedNanos = clock.getAsLong();
-            tried.clear();
+        if (ready == isReady()) {
+            return;
         }
+        tried.clear();
+        backoffNanos = 0;
+        enter(switch (readiness) {
+            case ASSUMED -> hasLasted() ? Readiness.LOST : Readiness.STARTING;
+            case READY -> Readiness.LOST;
+            case STARTING, LOST -> Readiness.READY;
+        });
     }
 
     /**
@@ -71,14 +86,27 @@ public final class PodStanding {
 
     /** A new client asks for work. The sidecar outlives the application, so this is how it sees a restart. */
     public void clientStarted() {
-        hasRestarted = hasStarted;
-        hasStarted = true;
-        hasBeenReady = false;
-        changedNanos = clock.getAsLong();
+        if (readiness != Readiness.STARTING) {
+            enter(isReady() ? Readiness.ASSUMED : Readiness.STARTING);
+        }
+    }
+
+    private void enter(Readiness next) {
+        readiness = next;
+        enteredNanos = clock.getAsLong();
+    }
+
+    private boolean isReady() {
+        return readiness == Readiness.ASSUMED || readiness == Readiness.READY;
     }
 
     private boolean hasLasted() {
-        return clock.getAsLong() - changedNanos >= TRIAL_AFTER_NANOS;
+        return clock.getAsLong() - enteredNanos >= TRIAL_AFTER_NANOS;
+    }
+
+    /** Whether the pod has been ready with its current application, and no longer is. */
+    public boolean hasLostReadiness() {
+        return readiness == Readiness.LOST;
     }
 
     /** The standing for work without a trial, such as a leadership. */
@@ -86,29 +114,37 @@ public final class PodStanding {
         if (isCopy || hasLeftWorkload) {
             return Standing.COPY;
         }
-        return isReady ? Standing.READY : Standing.NOT_READY;
+        return isReady() ? Standing.READY : Standing.NOT_READY;
     }
 
-    /** The standing for work that lasts, such as shards. */
+    /** The standing for work that lasts, such as shards. Its trial ends with {@link #lostWork}. */
     public Standing forLastingWork() {
-        boolean hasSurvived = !hasRestarted || clock.getAsLong() - changedNanos >= RESTART_NANOS;
-        return withTrial(probe.isWaiting() && hasSurvived || mayAwaitWork());
+        boolean isInBackoff = clock.getAsLong() - trialEndedNanos < backoffNanos;
+        return withTrial((probe.isWaiting() || hasLasted()) && !isInBackoff);
     }
 
-    /** The standing for work that ends, such as the runs of a job. Its trial ends with {@link #started}. */
+    /** The last block of some lasting work has ended, for whatever reason. */
+    public void lostWork() {
+        if (forLastingWork() == Standing.ON_TRIAL) {
+            trialEndedNanos = clock.getAsLong();
+            backoffNanos = Math.min(Math.max(2 * backoffNanos, FIRST_BACKOFF_NANOS), BACKOFF_NANOS_MAX);
+        }
+    }
+
+    /**
+     * The standing for work that ends, such as the runs of a job. Its trial ends with {@link #started}. A
+     * run that fails on trial is lost, so only a pod that is starting gets one, and it is not repeated.
+     */
     public Standing forSingleWork(String name) {
-        return withTrial(mayAwaitWork() && !tried.contains(name) && tried.size() < TRIED_MAX);
+        return withTrial(readiness == Readiness.STARTING && hasLasted() && !tried.contains(name)
+                && tried.size() < TRIED_MAX);
     }
 
     /** A run of the job with this name has started. */
     public void started(String name) {
-        if (!isReady && tried.size() < TRIED_MAX) {
+        if (!isReady() && tried.size() < TRIED_MAX) {
             tried.add(name);
         }
-    }
-
-    private boolean mayAwaitWork() {
-        return !hasBeenReady && hasLasted();
     }
 
     private Standing withTrial(boolean deservesTrial) {
@@ -118,5 +154,10 @@ public final class PodStanding {
     /** The readiness probe that waits for the work of this pod. */
     public WorkProbe probe() {
         return probe;
+    }
+
+    /** What earlier processes of this pod have learned about crashes. */
+    public CrashCounts crashCounts() {
+        return crashCounts;
     }
 }

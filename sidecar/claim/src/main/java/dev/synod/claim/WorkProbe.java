@@ -41,7 +41,7 @@ public final class WorkProbe {
     }
 
     /** Whether the readiness of the pod waits for this probe. */
-    boolean isWaiting() {
+    public boolean isWaiting() {
         return wasAsked && !hasPassed;
     }
 }

@@ -24,14 +24,14 @@ final class PodStandingTest {
     }
 
     @Test
-    void aPodThatHasBeenReadyGetsNoTrial() {
+    void aPodThatHasBeenReadyGetsAShardOnTrialButNoRun() {
         nowNanos += PodStanding.TRIAL_AFTER_NANOS;
         pod.observe(false, false);
 
         nowNanos += PodStanding.TRIAL_AFTER_NANOS;
 
         assertThat(pod.forSingleWork("a")).isEqualTo(Standing.NOT_READY);
-        assertThat(pod.forLastingWork()).isEqualTo(Standing.NOT_READY);
+        assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
     }
 
     @Test
@@ -49,17 +49,30 @@ final class PodStandingTest {
     }
 
     @Test
-    void theProbeGivesACrashLoopNoTrialAtEachStart() {
+    void restartsDoNotPostponeTheFirstTrial() {
+        pod.observe(false, false);
+
+        for (int restart = 0; restart < 3; restart++) {
+            pod.clientStarted();
+            nowNanos += PodStanding.TRIAL_AFTER_NANOS / 3;
+        }
+
+        assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
+    }
+
+    @Test
+    void theBackoffBetweenTrialsDoublesAcrossRestarts() {
         pod.observe(false, false);
         pod.probe().ask(1);
-        pod.clientStarted();
-        assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
 
-        pod.clientStarted();
-
-        assertThat(pod.forLastingWork()).isEqualTo(Standing.NOT_READY);
-        nowNanos += PodStanding.TRIAL_AFTER_NANOS / 2;
-        assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
+        for (long seconds : new long[] {10, 20, 40, 80, 160, 300, 300}) {
+            pod.lostWork();
+            pod.clientStarted();
+            nowNanos += seconds * 1_000_000_000 - 1;
+            assertThat(pod.forLastingWork()).isEqualTo(Standing.NOT_READY);
+            nowNanos++;
+            assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
+        }
     }
 
     @Test

@@ -1,9 +1,11 @@
 package dev.synod.group;
 
 import dev.synod.group.ReplicaDetails.Followed;
-import java.util.List;
+import java.util.BitSet;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a replica remembers of others that have gone, and may only be restarting. It publishes that, so that
@@ -11,14 +13,19 @@ import java.util.TreeMap;
  */
 final class Absences {
     private final int shardCount;
-    /** By the hash code of their identity, the replicas of the last view whose shards would wait for them. */
-    private Map<Integer, Integer> returnSeconds = new TreeMap<>();
-    private final TreeMap<Integer, Long> untilNanos = new TreeMap<>();
+    /** By id, the replicas of the last view whose shards would wait for them. */
+    private Map<String, Expected> expected = new TreeMap<>();
+    /** By the hash code of their identity, the replicas whose shards wait for them. */
+    private final TreeMap<Integer, Absence> absences = new TreeMap<>();
 
     private Followed followed = Followed.NONE;
     /** The votes that the followed number has in the last view. */
     private int votes;
     private long voteLostNanos;
+
+    private record Expected(int identity, int seconds, BitSet shards, boolean isLeaving) {}
+
+    private record Absence(BitSet shards, long untilNanos) {}
 
     Absences(int shardCount) {
         this.shardCount = shardCount;
@@ -26,24 +33,47 @@ final class Absences {
 
     /** Notices the replicas that have gone or returned. */
     void seen(GroupView view, long nowNanos) {
-        Map<Integer, Integer> gone = new TreeMap<>(returnSeconds);
-        returnSeconds = new TreeMap<>();
+        Map<String, Expected> before = expected;
+        expected = new TreeMap<>();
+        var held = new BitSet();
+        view.replicas().stream().filter(replica -> !replica.isLeaving()).map(Replica::held).forEach(held::or);
         for (Replica replica : view.replicas()) {
-            int identity = replica.identity().hashCode();
-            boolean wasExpected = gone.remove(identity) != null;
-            // Otherwise each death of a pod that never gets ready would prolong the wait.
-            if (replica.shardCount() == shardCount && replica.isExpectedBack()
-                    && (wasExpected || view.hasBack(identity, shardCount))) {
-                returnSeconds.put(identity, replica.details().returnSeconds());
+            if (replica.shardCount() == shardCount && replica.isExpectedBack()) {
+                follow(replica, before.remove(replica.id()), view, held);
             }
         }
-        gone.forEach((identity, seconds) -> {
-            if (untilNanos.size() < ReplicaDetails.ABSENT_MAX) {
-                untilNanos.put(identity, nowNanos
-                        + Math.min(seconds, ReplicaTimes.WAIT_SECONDS_MAX) * Timing.SECOND_NANOS);
-            }
-        });
-        untilNanos.keySet().removeIf(identity -> view.hasBack(identity, shardCount));
+        before.values().forEach(gone -> await(gone, nowNanos));
+        expected.values().stream().filter(Expected::isLeaving).forEach(leaving -> await(leaving, nowNanos));
+        absences.entrySet().removeIf(entry -> view.hasBack(entry.getKey(), shardCount)
+                && entry.getValue().shards.stream().allMatch(held::get));
+    }
+
+    private void follow(Replica replica, @Nullable Expected before, GroupView view, BitSet held) {
+        int identity = replica.identity().hashCode();
+        if (before == null && (replica.isLeaving() || !view.hasBack(identity, shardCount))) {
+            return; // it has never been ready
+        }
+        // It releases its locks when it leaves, and for a moment before each restart of a block.
+        var shards = before == null ? new BitSet() : (BitSet) before.shards.clone();
+        shards.andNot(held);
+        shards.or(replica.held());
+        view.replicas().stream().filter(other -> !other.id().equals(replica.id()))
+                .forEach(other -> shards.andNot(other.details().lent()));
+        expected.put(replica.id(), new Expected(identity, replica.details().returnSeconds(), shards,
+                replica.isLeaving()));
+    }
+
+    private void await(Expected gone, long nowNanos) {
+        Absence earlier = absences.get(gone.identity);
+        if (gone.shards.isEmpty() || earlier == null && absences.size() == ReplicaDetails.ABSENT_MAX) {
+            return;
+        }
+        var shards = (BitSet) gone.shards.clone();
+        if (earlier != null) {
+            shards.or(earlier.shards);
+        }
+        absences.put(gone.identity, new Absence(shards,
+                nowNanos + Math.min(gone.seconds, ReplicaTimes.WAIT_SECONDS_MAX) * Timing.SECOND_NANOS));
     }
 
     /** Notices the votes for another number of shards that is in force. */
@@ -60,15 +90,17 @@ final class Absences {
 
     /** Forgets those that have been away for too long. */
     void advance(Alarm alarm) {
-        untilNanos.values().removeIf(alarm::hasPassed);
+        absences.values().removeIf(absence -> alarm.hasPassed(absence.untilNanos));
         if (votes < followed.votes() && alarm.hasPassed(voteLostNanos + Timing.VOTE_NANOS)) {
             followed = new Followed(followed.shardCount(), votes);
         }
     }
 
-    /** The hash codes of the identities whose shards wait for them. */
-    List<Integer> identities() {
-        return List.copyOf(untilNanos.keySet());
+    /** The shards that wait, by the hash code of the identity for which they do. */
+    SortedMap<Integer, BitSet> reserved() {
+        SortedMap<Integer, BitSet> reserved = new TreeMap<>();
+        absences.forEach((identity, absence) -> reserved.put(identity, absence.shards));
+        return reserved;
     }
 
     Followed followed() {

@@ -1,133 +1,159 @@
 package dev.synod.group;
 
+import dev.synod.claim.Standing;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Finds the shards that end the processes that run them. A replica that dies reports nothing, so the others
- * count.
+ * count, and so does its sidecar.
  *
  * <ol>
- *   <li>When a replica vanishes without leaving, its shards with the highest count get one more. They explain
- *   its death, so its other shards do not become suspects. A shard in its pause explains nothing.
+ *   <li>When a replica vanishes without leaving, the shards that it started last are blamed, and their count
+ *   rises. A shard in backoff is not blamed. A death in a trial may be due to the pod, so it raises a count
+ *   only to two.
  *   <li>From a count of two, the next owner waits before it starts the block, and each further death doubles
- *   that pause. The first one is short, because two nodes may have failed.
- *   <li>The owner publishes its suspects, so that replicas that have restarted learn their count. It forgets
- *   one when its block has run for 30 s, or has ended.
+ *   that backoff. The first one is short, because two nodes may have failed.
+ *   <li>Shards with the same count start in several batches, so that each death blames fewer of them.
+ *   <li>The owner publishes its highest count for new replicas. A count is reset when the block has run for
+ *   30 s, or has ended.
  * </ol>
  */
 final class Crashes {
-    static final int PAUSE_FROM = 2;
+    static final int BACKOFF_FROM = 2;
     /** A replica that dies later than this after the start of a block does not continue its series. */
     static final long SURVIVAL_NANOS = 30 * Timing.SECOND_NANOS;
 
-    private static final long FIRST_PAUSE_NANOS = 5 * Timing.SECOND_NANOS;
-    private static final long PAUSE_NANOS_MAX = 300 * Timing.SECOND_NANOS;
-    /** More would exceed the longest pause. */
+    private static final long FIRST_BACKOFF_NANOS = 5 * Timing.SECOND_NANOS;
+    /** Its backoff exceeds the ten minutes after which the kubelet restarts a container at once again. */
     private static final int COUNT_MAX = 9;
+    /** By count. They have no common divisor, so no two shards stay in the same batch. */
+    private static final int[] BATCHES = {2, 5, 7, 9, 11};
+    private static final long BATCH_NANOS = FIRST_BACKOFF_NANOS / 2;
 
     private final String id;
-    /** For each shard, the hash code of the id of its holder in the last view; 0 if that leaves. */
+    /** For each shard, the hash code of the id of its last holder; 0 if that has left or died. */
     private final int[] holders;
-    /** When each shard came to that holder; long ago if it was there in the first view. */
-    private final long[] heldNanos;
+    /** Since when that holder has run it; long ago if it did so in the first view. */
+    private final long[] runningNanos;
     private final byte[] counts;
-    /** When each count last rose, or was published. */
-    private final long[] countedNanos;
-    /** The suspects in the last view. */
-    private BitSet published = new BitSet();
+    /** The suspects of the last view, and its shards in backoff. */
+    private final BitSet published = new BitSet();
+    private final BitSet delayed = new BitSet();
+    /** The shards of the last view that are the only one of a pod on trial. */
+    private final BitSet tried = new BitSet();
+    private final BitSet heldByOthers = new BitSet();
     private boolean hasSeenView;
 
     Crashes(String id, int shardCount) {
         this.id = id;
         holders = new int[shardCount];
-        heldNanos = new long[shardCount];
+        runningNanos = new long[shardCount];
         counts = new byte[shardCount];
-        countedNanos = new long[shardCount];
     }
 
-    /** @param isStarting after an outage, sessions end whose clients are alive and have not returned yet */
-    void seen(GroupView view, boolean isStarting, long nowNanos) {
+    /**
+     * Follows the holders.
+     *
+     * @param countsDeaths false if a replica that has vanished may have left, or only lost its session
+     */
+    void seen(GroupView view, boolean countsDeaths, long nowNanos) {
+        Set<Integer> present = view.replicas().stream().map(replica -> replica.id().hashCode())
+                .collect(Collectors.toCollection(TreeSet::new));
+        // A client that names its previous shards has only lost its session.
+        var reclaimed = new BitSet();
+        view.replicas().forEach(replica -> reclaimed.or(replica.record().settings().previous()));
+        Map<Integer, BitSet> ranByDead = new TreeMap<>();
         for (int shard = 0; shard < counts.length; shard++) {
-            if (published.get(shard)) {
-                countedNanos[shard] = nowNanos;
-            } else if (nowNanos - countedNanos[shard] >= SURVIVAL_NANOS) {
-                counts[shard] = 0;
+            boolean hasRun = holders[shard] != 0 && !delayed.get(shard);
+            if (hasRun && !published.get(shard) && nowNanos - runningNanos[shard] >= SURVIVAL_NANOS) {
+                survived(shard);
+            }
+            if (holders[shard] != 0 && !present.contains(holders[shard])) {
+                if (hasRun && countsDeaths && !reclaimed.get(shard)) {
+                    ranByDead.computeIfAbsent(holders[shard], _ -> new BitSet()).set(shard);
+                }
+                holders[shard] = 0;
             }
         }
-        if (!isStarting) {
-            countDeaths(view, nowNanos);
-        }
-        BitSet before = published;
-        published = new BitSet();
-        var held = new BitSet();
-        for (Replica replica : view.replicas()) {
-            if (replica.shardCount() == counts.length && !replica.isLeaving()) {
-                held.or(replica.held());
-                follow(replica, before, nowNanos);
-            }
-        }
-        for (int shard = held.nextClearBit(0); shard < holders.length; shard = held.nextClearBit(shard + 1)) {
-            holders[shard] = 0;
-        }
+        ranByDead.values().forEach(shards -> blame(shards, shards.intersects(tried)));
+        view.replicas().stream().filter(replica -> replica.shardCount() == counts.length)
+                .forEach(replica -> follow(replica, hasSeenView ? nowNanos : nowNanos - SURVIVAL_NANOS));
+        heldByOthers.clear();
+        view.replicas().stream().filter(other -> !other.id().equals(id)).map(Replica::held)
+                .forEach(heldByOthers::or);
         hasSeenView = true;
     }
 
-    private void countDeaths(GroupView view, long nowNanos) {
-        Set<Integer> alive = view.replicas().stream().map(replica -> replica.id().hashCode())
-                .collect(Collectors.toCollection(TreeSet::new));
-        // A client that names its previous shards has only lost its session.
-        var survived = new BitSet();
-        view.replicas().forEach(replica -> survived.or(replica.record().settings().previous()));
-        var orphans = new BitSet();
-        Map<Integer, Integer> highest = new TreeMap<>();
-        for (int shard = 0; shard < counts.length; shard++) {
-            // The holder may have seen its grant earlier, so only half of the pause is certain.
-            boolean hasRun = holders[shard] != 0 && nowNanos - heldNanos[shard] >= pauseNanos(shard) / 2;
-            if (hasRun && !alive.contains(holders[shard]) && !survived.get(shard)) {
-                orphans.set(shard);
-                highest.merge(holders[shard], (int) counts[shard], Math::max);
-            }
-        }
-        orphans.stream().filter(shard -> counts[shard] == highest.getOrDefault(holders[shard], 0))
-                .forEach(shard -> {
-                    counts[shard] = (byte) Math.min(counts[shard] + 1, COUNT_MAX);
-                    countedNanos[shard] = nowNanos;
-                });
+    /** The process that ran these shards has died. */
+    void blame(BitSet shards, boolean wasTrial) {
+        long last = shards.stream().mapToLong(this::startOrder).max().orElse(0);
+        shards.stream().filter(shard -> startOrder(shard) == last)
+                .forEach(shard -> learn(shard,
+                        Math.min(counts[shard] + 1, wasTrial ? BACKOFF_FROM : COUNT_MAX)));
     }
 
-    private void follow(Replica replica, BitSet publishedBefore, long nowNanos) {
+    private long startOrder(int shard) {
+        return backoffNanos(shard) + counts[shard];
+    }
+
+    private void follow(Replica replica, long sinceNanos) {
         ReplicaDetails details = replica.details();
         int holder = replica.id().hashCode();
-        boolean isOwn = replica.id().equals(id);
+        if (replica.isLeaving()) {
+            IntStream.range(0, holders.length).filter(shard -> holders[shard] == holder)
+                    .forEach(shard -> holders[shard] = 0);
+            return;
+        }
+        boolean isTrial = details.standing() == Standing.ON_TRIAL && replica.held().cardinality() == 1;
         replica.held().stream().forEach(shard -> {
-            boolean isSuspect = details.suspects().get(shard);
-            published.set(shard, isSuspect);
-            if (isSuspect && !isOwn) {
-                counts[shard] = (byte) Math.min(details.crashes(), COUNT_MAX);
-            } else if (!isOwn && publishedBefore.get(shard) && holders[shard] == holder) {
-                counts[shard] = 0;
-            }
-            if (holders[shard] != holder) {
+            if (holders[shard] != holder || delayed.get(shard)) {
                 holders[shard] = holder;
-                heldNanos[shard] = hasSeenView ? nowNanos : nowNanos - PAUSE_NANOS_MAX;
+                runningNanos[shard] = sinceNanos;
+            }
+            tried.set(shard, isTrial);
+            published.set(shard, details.suspects().get(shard));
+            delayed.set(shard, details.isDelayed(shard));
+            if (published.get(shard) && !replica.id().equals(id)) {
+                learn(shard, details.crashes());
             }
         });
     }
 
+    /** Raises the count of a shard to this one. */
+    void learn(int shard, int count) {
+        counts[shard] = (byte) Math.clamp(count, counts[shard], COUNT_MAX);
+    }
+
     /** How long the owner of a shard waits before it starts the block. */
-    long pauseNanos(int shard) {
-        return counts[shard] < PAUSE_FROM
+    long backoffNanos(int shard) {
+        int doublings = counts[shard] - BACKOFF_FROM;
+        return doublings < 0
                 ? 0
-                : Math.min(FIRST_PAUSE_NANOS << counts[shard] - PAUSE_FROM, PAUSE_NANOS_MAX);
+                : (FIRST_BACKOFF_NANOS << doublings)
+                        + shard % BATCHES[Math.min(doublings, BATCHES.length - 1)] * BATCH_NANOS;
+    }
+
+    /** Its own and the free shards that have a backoff, except for those whose blocks have started. */
+    BitSet delayed(BitSet started) {
+        var shards = new BitSet();
+        IntStream.range(0, counts.length).filter(shard -> counts[shard] >= BACKOFF_FROM).forEach(shards::set);
+        shards.andNot(heldByOthers);
+        shards.andNot(started);
+        return shards;
     }
 
     int count(int shard) {
         return counts[shard];
+    }
+
+    byte[] counts() {
+        return counts.clone();
     }
 
     /** The process has survived the block of this shard. */

@@ -1,5 +1,6 @@
 package dev.synod.group;
 
+import dev.synod.claim.Standing;
 import dev.synod.group.ReplicaDetails.Health;
 import java.util.BitSet;
 
@@ -10,9 +11,9 @@ import java.util.BitSet;
  *   <li>The work starts again at the same replica. Each further end doubles the pause before that.
  *   <li>After the third end, it lends a shard that fails, if another replica had room for it during the whole
  *   attempt. In an outage that all share, none has. After the outage, the attempt succeeds.
- *   <li>It takes a shard back that fails at the other replica too, and all shards when work that has failed
- *   here succeeds again.
- *   <li>To find that out, it takes a single shard back from time to time, and waits twice as long each time.
+ *   <li>It takes a single shard back as a canary, after a backoff that doubles. When work that has failed
+ *   here succeeds again, it takes all back.
+ *   <li>A pod that is not ready has no share, so it lends nothing. It gives a shard up at its first failure.
  * </ol>
  */
 final class Failures {
@@ -41,6 +42,10 @@ final class Failures {
     private long proofNanos = Timing.PROOF_NANOS;
     private long loanNanos = FIRST_LOAN_NANOS;
     private long recallNanos;
+    /** See {@link Health#PROVEN}. That lasts until its next failure, or until no other replica has one. */
+    private boolean isProven;
+    /** The shard that it has taken back from a replica at which it worked. */
+    private int canary = GroupLock.NO_SHARD;
 
     Failures(int shardCount) {
         ends = new byte[shardCount];
@@ -57,6 +62,11 @@ final class Failures {
 
     String error() {
         return failed.isEmpty() ? "" : error;
+    }
+
+    /** The error of its last failure, however long ago that was. */
+    String lastError() {
+        return error;
     }
 
     /** How long a block must run to count as a success. */
@@ -80,14 +90,12 @@ final class Failures {
     }
 
     /** @param own the shards whose locks it has or wants */
-    Health health(BitSet own, Outlook now) {
+    Health health(BitSet own) {
         int failures = (int) failing.stream().filter(shard -> own.get(shard) || lent.get(shard)).count();
         if (working.isEmpty() ? !failing.isEmpty() : failures >= working.cardinality()) {
             return Health.FAILING;
         }
-        return working.stream().anyMatch(shard -> now.failuresElsewhere(shard) > 0 && !failed.get(shard))
-                ? Health.PROVEN
-                : Health.WORKING;
+        return isProven ? Health.PROVEN : Health.WORKING;
     }
 
     // ---- events -------------------------------------------------------------------------------------------
@@ -112,7 +120,8 @@ final class Failures {
 
     /** Counts the end of a block, and returns the pause. A shard that has failed at others waits longer. */
     long pauseAfterEnd(int shard, Outlook now) {
-        int doublings = Math.min(ends[shard] + now.failuresElsewhere(shard), DOUBLINGS_MAX);
+        int elsewhere = now.failuresElsewhere(shard) + (now.borrowed.get(shard) ? 1 : 0);
+        int doublings = Math.min(ends[shard] + elsewhere, DOUBLINGS_MAX);
         ends[shard] = (byte) Math.min(ends[shard] + 1, DOUBLINGS_MAX);
         return Math.min(FIRST_PAUSE_NANOS << doublings, PAUSE_NANOS_MAX);
     }
@@ -129,18 +138,24 @@ final class Failures {
         }
         // The earlier ends may have been returns without an error.
         boolean isFirstFailure = !failed.get(shard) && !failing.get(shard);
+        boolean wasCanary = shard == canary;
+        canary = wasCanary ? GroupLock.NO_SHARD : canary;
         failed.set(shard);
         failing.set(shard);
         working.clear(shard);
+        isProven = false;
         failedNanos[shard] = nowNanos;
         error = "shard " + shard + ": " + why;
         lent.clear(shard);
         long pauseNanos = pauseAfterEnd(shard, now);
+        if (now.standing != Standing.READY) {
+            return now.roomForGuests > 0 ? FIRST_PAUSE_NANOS : pauseNanos;
+        }
         if (isFirstFailure || ends[shard] < ENDS_TO_LEND || now.borrowed.get(shard)
                 || lent.cardinality() >= Math.min(loansMax, loansMax(now))) {
             return pauseNanos;
         }
-        long untilLoanNanos = now.failuresElsewhere(shard) == 0 ? FIRST_PAUSE_NANOS : pauseNanos;
+        long untilLoanNanos = wasCanary || now.failuresElsewhere(shard) == 0 ? FIRST_PAUSE_NANOS : pauseNanos;
         recallNanos = lent.isEmpty() ? nowNanos + untilLoanNanos + loanNanos : recallNanos;
         lent.set(shard);
         return untilLoanNanos;
@@ -153,9 +168,15 @@ final class Failures {
         var kept = (BitSet) own.clone();
         kept.or(now.planned); // it releases a lock for a moment before each restart
         working.and(kept);
+        isProven = isProven && now.hasFailuresElsewhere()
+                || working.stream().anyMatch(shard -> now.failuresElsewhere(shard) > 0 && !failed.get(shard));
         lent().stream().forEach(shard -> followLoan(shard, now));
         if (lent.intersects(failed) && alarm.hasPassed(recallNanos)) {
-            lent.stream().filter(failed::get).findFirst().ifPresent(failed::clear);
+            lent.stream().filter(shard -> failed.get(shard) && !now.failingElsewhere.get(shard)).findFirst()
+                    .ifPresent(shard -> {
+                        canary = shard;
+                        failed.clear(shard);
+                    });
             loanNanos = Math.min(2 * loanNanos, LOAN_NANOS_MAX);
             recallNanos = alarm.nowNanos() + loanNanos;
             alarm.ringAt(recallNanos);
@@ -175,11 +196,9 @@ final class Failures {
         // A shard that it has taken back can fail again before the view shows that.
         boolean isShown = now.lent.get(shard) && now.failed.get(shard) == failed.get(shard);
         boolean isHome = isShown && now.planned.get(shard) && now.held.get(shard);
-        if (isHome || !now.isInForce || !now.seesDetails) {
+        if (isHome || !now.isInForce || !now.seesDetails || now.standing != Standing.READY) {
             lent.clear(shard);
             failed.set(shard, failing.get(shard)); // the plan gives it back after its pause only with this
-        } else if (now.failingElsewhere.get(shard)) {
-            failed.clear(shard);
         }
     }
 }

@@ -3,17 +3,19 @@ package dev.synod.group;
 import dev.synod.claim.Backoff;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.PodStanding;
 import dev.synod.claim.Standing;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Health;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +65,13 @@ public final class GroupClaim {
     private @Nullable Long joinedNanos;
     private ReplicaState state = ReplicaState.STARTING;
     private Standing standing = Standing.READY;
+    private boolean hasWork;
+    /** Whether the previous process of its pod has died with shards. */
+    private boolean followsCrash;
+    /** Its name in the crash counts of its pod; null before it has joined, and after it has stopped. */
+    private @Nullable String nameInPod;
+    /** Whether its last view is of a watch that has failed, so that it may have missed replicas that left. */
+    private boolean hasMissedViews;
     private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
@@ -122,7 +131,7 @@ public final class GroupClaim {
 
     /** The client is alive. The replica looks whether the standing of its pod has changed. */
     public void pinged() {
-        if (owner.standing().forLastingWork() != standing) {
+        if (currentStanding() != standing) {
             handle(() -> {});
         }
     }
@@ -137,14 +146,12 @@ public final class GroupClaim {
         if (obstacles.current() == Obstacle.NOT_ASKING || obstacles.current() == Obstacle.NO_WATCH) {
             return obstacles.current().text();
         }
-        if (failures.health(shards.numbers(), outlook) == Health.FAILING) {
-            return "its work fails: " + failures.error();
+        if (!outlook.canGetTrial || (shards.hasReturned() || shards.hasRun(nanos)) && !isSilent()) {
+            return "";
         }
-        // Until the plan has its trial, a pod that is not ready cannot know whether there is a shard for it.
-        boolean hasNone = !outlook.hasQuota && outlook.standing != Standing.NOT_READY;
-        return hasNone || shards.hasSucceeded(nanos) && !isSilent()
-                ? ""
-                : "no shard has worked for %s s yet".formatted(nanos / Timing.SECOND_NANOS);
+        return failures.lastError().isEmpty() || shards.hasRun(Timing.PROOF_NANOS)
+                ? "no shard has worked for %s s yet".formatted(nanos / Timing.SECOND_NANOS)
+                : "its work fails: " + failures.lastError();
     }
 
     /** The block that was started with this token has ended. */
@@ -185,6 +192,13 @@ public final class GroupClaim {
         registration.stop();
         locks().forEach(LockClaim::stop);
         owner.reserve(0);
+        if (nameInPod != null) {
+            noteWork(false);
+            crashes.blame(ending == null ? shards.running() : new BitSet(),
+                    standing == Standing.ON_TRIAL && shards.size() == 1);
+            owner.standing().crashCounts().put(nameInPod, crashes.counts());
+            nameInPod = null;
+        }
     }
 
     private List<LockClaim> locks() {
@@ -246,9 +260,11 @@ public final class GroupClaim {
     private void seen(GroupView view) {
         watchBackoff.reset();
         obstacles.watched(true);
-        crashes.seen(view, state == ReplicaState.STARTING, session.nowNanos());
+        // After an outage, sessions end whose clients are alive and have not returned yet.
+        crashes.seen(view, state != ReplicaState.STARTING && !hasMissedViews, session.nowNanos());
+        hasMissedViews = false;
         absences.seen(view, session.nowNanos());
-        outlook = new Outlook(view, id, settings.shardCount(), absences.identities());
+        outlook = new Outlook(view, id, settings.shardCount(), absences.reserved());
         absences.voted(outlook, session.nowNanos());
         lingering.and(outlook.unclaimed);
         overdue.and(outlook.unclaimed);
@@ -258,7 +274,18 @@ public final class GroupClaim {
             leave(new Ending.Full());
         } else if (joinedNanos == null && own != null && ending == null) {
             joinedNanos = session.nowNanos();
+            recallCrashes(view.name() + ' ' + settings.shardCount() + ' ' + own.identity());
             owner.joined(own.joinRevision());
+        }
+    }
+
+    private void recallCrashes(String name) {
+        nameInPod = name;
+        byte[] counts = owner.standing().crashCounts().take(name);
+        // A client that names its previous shards has not crashed.
+        for (int shard = 0; shard < counts.length && settings.previous().isEmpty(); shard++) {
+            crashes.learn(shard, counts[shard]);
+            followsCrash |= counts[shard] > 0;
         }
     }
 
@@ -268,6 +295,7 @@ public final class GroupClaim {
         if (!error.isTemporary() && !isOfOldMember) {
             refused(error);
         }
+        hasMissedViews = true;
         // Without a leader, no replica can watch, and none could store that.
         obstacles.watched(error.code().equals("UNAVAILABLE"));
         cancelWatch = session.schedule(watchBackoff.nanos(session.random()), () -> handle(this::watch));
@@ -309,6 +337,7 @@ public final class GroupClaim {
             state = nextState(outlook);
             checkCount(outlook);
             moveShards(outlook);
+            noteWork(!shards.running().isEmpty());
             keepCountLock(outlook);
             failures.advance(shards.numbers(), outlook, alarm);
             findObstacle();
@@ -324,12 +353,32 @@ public final class GroupClaim {
     }
 
     private void followStanding() {
-        Standing next = owner.standing().forLastingWork();
+        noteWork(!shards.running().isEmpty());
+        Standing next = currentStanding();
         if (next == Standing.COPY && !givesShardsAway()) {
             leavingNanos = session.nowNanos();
             owner.warn(new Warning.Copy());
         }
         standing = next;
+    }
+
+    private void noteWork(boolean has) {
+        if (hasWork && !has) {
+            owner.standing().lostWork();
+        }
+        hasWork = has;
+    }
+
+    private Standing currentStanding() {
+        PodStanding pod = owner.standing();
+        Standing wanted = pod.forLastingWork();
+        if (wanted != Standing.ON_TRIAL || pod.probe().isWaiting()) {
+            return wanted;
+        }
+        // Otherwise it would keep others from their turn, or pods would take turns forever.
+        boolean hasHadItsTurn = shards.hasRun(PodStanding.TRIAL_AFTER_NANOS)
+                || pod.hasLostReadiness() && outlook != null && !outlook.hasSpareShard;
+        return hasHadItsTurn ? Standing.NOT_READY : wanted;
     }
 
     private boolean givesShardsAway() {
@@ -374,10 +423,19 @@ public final class GroupClaim {
             case NO_MEMORY -> shards.size();
             case NOT_ASKING, NO_WATCH -> shards.started();
         };
+        SortedMap<Integer, BitSet> reserved = absences.reserved();
         return new ReplicaDetails(outlook == null || outlook.seesDetails, standing,
-                outlook == null ? Health.WORKING : failures.health(own, outlook), obstacle, limit,
+                failures.health(own), obstacle, limit,
                 failures.lent(), crashes.suspects(own), crashes.highest(own), absences.followed(),
-                standing == Standing.COPY ? 0 : times.returnSeconds(), absences.identities());
+                returnSeconds(), List.copyOf(reserved.keySet()),
+                new Appendix(outlook == null || outlook.seesAppendix, crashes.delayed(shards.running()),
+                        List.copyOf(reserved.values())));
+    }
+
+    /** Shards wait neither for a copy, nor for a crash loop. */
+    private int returnSeconds() {
+        boolean mayCrashAgain = followsCrash && !hasBeenInGroup(times.settleNanos() + Crashes.SURVIVAL_NANOS);
+        return standing == Standing.COPY || mayCrashAgain ? 0 : times.returnSeconds();
     }
 
     private ReplicaState nextState(Outlook now) {

@@ -28,6 +28,13 @@ public record GroupView(String name, long revision, List<Replica> replicas) {
                 .allMatch(replica -> replica.details().seesDetails());
     }
 
+    /** Whether all replicas hand a shard over for a trial, which earlier releases do only for the balance. */
+    boolean lendsForTrials() {
+        return replicas.stream().filter(replica -> replica.hasRecord() && replica.shardCount() != 0)
+                .map(replica -> replica.details().appendix())
+                .allMatch(appendix -> appendix != null && appendix.isSeen());
+    }
+
     /**
      * The number of shards that is in force; 0 if no replica asks for shards.
      *
@@ -39,7 +46,10 @@ public record GroupView(String name, long revision, List<Replica> replicas) {
      * </ol>
      */
     int shardCount() {
-        int size = GroupSettings.SHARDS_MAX + 1;
+        int size = 1 + replicas.stream()
+                .mapToInt(
+                        replica -> Math.max(replica.shardCount(), replica.details().followed().shardCount()))
+                .max().orElse(0);
         int[] ready = new int[size];
         int[] all = new int[size];
         int[] remembered = new int[size];

@@ -2,7 +2,7 @@ package dev.synod.group;
 
 import dev.synod.claim.Standing;
 import java.util.BitSet;
-import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -19,14 +19,17 @@ final class Outlook {
     final boolean usesOtherCount;
     final boolean hasGroupStarted;
     final boolean hasOwnRecord;
-    /** False if the member hides the details of its own record. */
+    /** False if the member hides the details of its own record, or their appendix. */
     final boolean seesDetails;
+    final boolean seesAppendix;
     /** The standing with which the plan counts it. */
     final Standing standing;
     /** Whether it gets its whole share. */
     final boolean isPreferred;
-    /** Whether it has or gets any shard, now or when it has settled. */
-    final boolean hasQuota;
+    /** Whether it would get a shard on trial, now or in its turn. */
+    final boolean canGetTrial;
+    /** Whether there are more healthy shards than ready replicas. */
+    final boolean hasSpareShard;
     /** The number of further shards that it can lend. */
     final int roomForGuests;
 
@@ -51,9 +54,9 @@ final class Outlook {
     final BitSet failingElsewhere;
     private final byte[] failuresElsewhere;
 
-    /** @param absent the identities for which the replica waits */
-    Outlook(GroupView view, String id, int shardCount, List<Integer> absent) {
-        var plan = new Plan(view, absent);
+    /** @param reserved see {@link Absences#reserved} */
+    Outlook(GroupView view, String id, int shardCount, Map<Integer, BitSet> reserved) {
+        var plan = new Plan(view, reserved);
         Replica own = view.replica(id);
         Share share = plan.shareOf(id);
         revision = view.revision();
@@ -64,9 +67,12 @@ final class Outlook {
         hasGroupStarted = view.hasStartedWithout(id);
         hasOwnRecord = own != null;
         seesDetails = own == null || own.record().details() != null;
+        seesAppendix = own == null || own.details().appendix() != null;
         standing = share == null ? Standing.READY : share.standing;
         isPreferred = share != null && share.isPreferred();
-        hasQuota = share != null && share.count > 0;
+        canGetTrial = share != null && (view.lendsForTrials() || share.count > 0
+                || share.standing == Standing.NOT_READY);
+        hasSpareShard = plan.healthyShards() > votesInForce;
         roomForGuests = view.hasDetails() ? plan.roomForGuestsOf(id) : 0;
 
         int count = isInForce ? shardCount : 0;
@@ -89,6 +95,10 @@ final class Outlook {
         var shards = new BitSet();
         IntStream.range(0, count).filter(belongs).forEach(shards::set);
         return shards;
+    }
+
+    boolean hasFailuresElsewhere() {
+        return IntStream.range(0, failuresElsewhere.length).anyMatch(shard -> failuresElsewhere[shard] > 0);
     }
 
     /** The number of other replicas at which the work of a shard has recently failed. */

@@ -7,9 +7,11 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.PrimitiveIterator;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +23,13 @@ import org.jspecify.annotations.Nullable;
  *   <li>A shard stays with its holder, unless that replica leaves.
  *   <li>A replica lends the shards that keep failing there ({@link Failures}). They go to replicas whose work
  *   succeeds, and still count for the lender. So a failure moves no other shard.
- *   <li>A shard without a holder goes to the replica that waits for it, that had it before an outage, or that
- *   starts it again after a failure. All other shards are <em>open</em>.
+ *   <li>A shard without a holder goes to the replica that waits for it, that had it before an outage or a
+ *   restart, or that starts it again after a failure. All other shards are <em>open</em>.
  *   <li>Each replica gets a quota ({@link Quotas}).
  *   <li>The open shards go to the replicas below their quota.
  *   <li>Shards move from replicas above their quota to those below it. A replica that has not settled has a
  *   quota but gets none yet, so that no shard moves twice for it.
+ *   <li>A replica on trial that has got no healthy shard in these steps borrows one.
  * </ol>
  *
  * <p>Replicas act at different times, so <b>carrying out a part of a plan must not change the rest</b>.
@@ -37,7 +40,7 @@ public final class Plan {
     private final boolean isResharding;
     /** In the order of the view. */
     private final List<Share> shares = new ArrayList<>();
-    /** In the order in which they get odd shards. It differs between groups, so that small ones spread. */
+    /** In the order in which they get the remainder. It differs between groups, so that small ones spread. */
     private final List<Share> turns = new ArrayList<>();
     private final @Nullable Replica[] holders;
     private final @Nullable Share[] keepers;
@@ -46,15 +49,18 @@ public final class Plan {
     private final @Nullable Share[] targets;
     private final BitSet awaited = new BitSet();
     private final BitSet failed = new BitSet();
+    private final BitSet crashing = new BitSet();
+    /** The shards that a replica on trial gives up without waiting for a successor. */
+    private final BitSet dropped = new BitSet();
     /** The shards whose holder must end its block for them, now or when their receiver has settled. */
     private final BitSet moving = new BitSet();
 
     public Plan(GroupView view) {
-        this(view, List.of());
+        this(view, Map.of());
     }
 
-    /** @param absent identities for which the caller waits, although the view may not show that yet */
-    Plan(GroupView seen, List<Integer> absent) {
+    /** @param reserved see {@link Absences#reserved}. The view may not show that yet */
+    Plan(GroupView seen, Map<Integer, BitSet> reserved) {
         GroupView view = seen.agreed();
         shardCount = view.shardCount();
         holders = new Replica[shardCount];
@@ -66,53 +72,41 @@ public final class Plan {
                 view.replicas().stream().filter(replica -> replica.shardCount() == shardCount).toList();
         isResharding = view.usesOtherCount(shardCount) || replicas.isEmpty();
         boolean isAnyReady = view.votesFor(shardCount) > 0;
-        replicas.forEach(replica -> add(replica, isAnyReady));
+        boolean lendsForTrials = seen.lendsForTrials();
+        replicas.forEach(replica -> add(replica, isAnyReady, lendsForTrials));
         turns.addAll(shares);
         if (seen.hasDetails()) {
             Collections.rotate(turns, -Math.floorMod(view.name().hashCode(), Math.max(1, turns.size())));
-            addAbsent(view, replicas, absent);
         }
         keepHeldShards();
         placeLentShards();
+        placeAwaitedShards();
+        if (seen.hasDetails()) {
+            reserve(view, reserved);
+        }
         placeWantedShards();
         Quotas.divide(turns, shardCount);
         placeOpenShards();
         balance();
         checkInvariants();
+        if (lendsForTrials) {
+            turns.stream().filter(Share::isOnTrial).forEach(this::lendForTrial);
+        }
     }
 
-    private void add(Replica replica, boolean isAnyReady) {
+    private void add(Replica replica, boolean isAnyReady, boolean lendsForTrials) {
         replica.held().stream().forEach(shard -> holders[shard] = replica);
         awaited.or(replica.awaited());
         if (!replica.isLeaving()) {
-            var share = new Share(replica, isAnyReady);
+            var share = new Share(replica, isAnyReady, lendsForTrials);
             shares.add(share);
             replica.held().stream().forEach(shard -> keepers[shard] = share);
             replica.awaited().stream().forEach(shard -> waiters[shard] = share);
             share.details.lent().stream().filter(shard -> lenders[shard] == null)
                     .forEach(shard -> lenders[shard] = share);
             failed.or(replica.record().failed());
+            crashing.or(share.details.crashing());
         }
-    }
-
-    private void addAbsent(GroupView view, List<Replica> replicas, List<Integer> known) {
-        var identities = new TreeSet<>(known);
-        for (Replica replica : replicas) {
-            if (!replica.isLeaving()) {
-                identities.addAll(replica.details().absent());
-            } else if (replica.isExpectedBack()) {
-                identities.add(replica.identity().hashCode());
-            }
-        }
-        identities.stream().limit(ReplicaDetails.ABSENT_MAX)
-                .filter(identity -> !view.hasBack(identity, shardCount)).forEach(identity -> {
-                    Share share = Share.ofAbsent(shardCount);
-                    shares.add(share);
-                    turns.addFirst(share);
-                });
-        // A replica on trial gets the odd shard that waits for it. Otherwise its probe passes without work.
-        turns.sort(Comparator.comparing(share -> share.standing != Standing.ON_TRIAL
-                || !identities.contains(share.replica.identity().hashCode())));
     }
 
     // ---- steps --------------------------------------------------------------------------------------------
@@ -138,11 +132,10 @@ public final class Plan {
             if (lender == null) {
                 continue;
             }
-            Share keeper = keepers[shard];
-            Share host = keeper == null || keeper == lender ? waiters[shard] : keeper;
+            Share host = canHost(keepers[shard], shard) ? keepers[shard] : waiters[shard];
             if (!lender.hasFailed(shard)) {
                 sendHome(shard, lender);
-            } else if (host != null && host != lender) {
+            } else if (host != null && canHost(host, shard)) {
                 targets[shard] = host;
                 host.addGuest();
             } else {
@@ -151,7 +144,7 @@ public final class Plan {
         }
         var hosted = new BitSet();
         homeless.stream().forEach(shard -> {
-            Share host = bestHost();
+            Share host = bestHost(shard);
             if (host == null) {
                 sendHome(shard, Objects.requireNonNull(lenders[shard]));
             } else {
@@ -163,32 +156,77 @@ public final class Plan {
         handOut(hosted);
     }
 
+    private static boolean canHost(@Nullable Share share, int shard) {
+        return share != null && !share.hasFailed(shard);
+    }
+
     private void sendHome(int shard, Share lender) {
         targets[shard] = lender;
         lender.planned++;
-        moving.set(shard, keepers[shard] != null && keepers[shard] != lender);
+        // A host at which it has failed keeps it for its backoff.
+        moving.set(shard, keepers[shard] != lender && canHost(keepers[shard], shard));
     }
 
     /** A shard that fails everywhere tries the replicas in turn, because each remembers its failure. */
-    private @Nullable Share bestHost() {
-        return turns.stream().filter(share -> share.roomForGuests() > 0)
-                .min(Comparator.<Share, Boolean>comparing(share -> !share.replica.record().failed().isEmpty())
+    private @Nullable Share bestHost(int shard) {
+        return turns.stream().filter(share -> share.roomForGuests() > 0 && canHost(share, shard))
+                .min(Comparator.<Share, Boolean>comparing(share -> share.standing != Standing.READY)
+                        .thenComparing(share -> share.details.health())
+                        .thenComparing(share -> !share.replica.record().failed().isEmpty())
                         .thenComparingInt(share -> share.guests))
                 .orElse(null);
     }
 
-    private void placeWantedShards() {
+    private void placeAwaitedShards() {
         for (int shard = 0; shard < shardCount; shard++) {
             offer(shard, waiters[shard]);
         }
+    }
+
+    /** Keeps the shards of absent replicas for them. */
+    private void reserve(GroupView view, Map<Integer, BitSet> known) {
+        var reserved = new TreeMap<Integer, BitSet>();
+        known.forEach((identity, shards) -> reserved.put(identity, shards.get(0, shardCount)));
+        for (Share share : shares) {
+            List<Integer> absent = share.details.absent();
+            for (int index = 0; index < absent.size(); index++) {
+                reserved.computeIfAbsent(absent.get(index), _ -> new BitSet())
+                        .or(share.details.reservedFor(index));
+            }
+        }
+        reserved.keySet().stream().limit(ReplicaDetails.ABSENT_MAX).forEach(identity -> reserveFor(identity,
+                Objects.requireNonNull(reserved.get(identity)), view.hasBack(identity, shardCount)));
+    }
+
+    private void reserveFor(int identity, BitSet shards, boolean isBack) {
+        for (Share share : shares) {
+            if (!share.isAbsent() && share.replica.identity().hashCode() == identity) {
+                shards.stream().filter(shard -> share.standing == Standing.READY
+                        || share.isOnTrial() && share.count == 0 && !isTroubled(shard))
+                        .forEach(shard -> offer(shard, share));
+            }
+        }
+        var free = new BitSet();
+        shards.stream().filter(shard -> targets[shard] == null).forEach(free::set);
+        if (!isBack && (shards.isEmpty() || !free.isEmpty())) {
+            Share absent = Share.ofAbsent(shardCount, free);
+            shares.add(absent);
+            turns.addFirst(absent);
+            free.stream().forEach(shard -> offer(shard, absent));
+        }
+    }
+
+    private void placeWantedShards() {
         // A client can lose its session again while it returns, and its earlier record stays for a TTL.
         var newestFirst = Comparator.<Share>comparingLong(share -> -share.replica.joinRevision());
         for (Share share : shares.stream().sorted(newestFirst).toList()) {
             share.replica.record().settings().previous().stream().forEach(shard -> offer(shard, share));
         }
         failed.stream().filter(shard -> targets[shard] == null).forEach(shard -> {
-            List<Share> places = shares.stream().filter(share -> share.hasFailed(shard)).toList();
-            if (places.size() == 1 && places.getFirst().mayRestart()) {
+            // A pod that is not ready leaves a shard that has failed to the others.
+            List<Share> places = shares.stream()
+                    .filter(share -> share.hasFailed(shard) && share.standing == Standing.READY).toList();
+            if (places.size() == 1) {
                 offer(shard, places.getFirst());
             }
         });
@@ -257,8 +295,7 @@ public final class Plan {
     }
 
     private boolean isTroubled(int shard) {
-        Share keeper = keepers[shard];
-        return failed.get(shard) || keeper != null && keeper.details.suspects().get(shard);
+        return failed.get(shard) || crashing.get(shard);
     }
 
     private boolean mayGiveAway(int shard) {
@@ -273,6 +310,54 @@ public final class Plan {
         if (receiver.takesFromOthers()) {
             targets[shard] = receiver;
         }
+    }
+
+    /** The lender gets a troubled shard of the replica in exchange, because both may be at their limit. */
+    private void lendForTrial(Share share) {
+        int[] own = upwards().filter(shard -> targets[shard] == share).toArray();
+        if (IntStream.of(own).anyMatch(shard -> isFairTrial(shard, share))) {
+            return;
+        }
+        Map<String, Long> healthyById = upwards().filter(shard -> !isTroubled(shard))
+                .mapToObj(this::idOfTarget)
+                .collect(Collectors.groupingBy(id -> id, TreeMap::new, Collectors.counting()));
+        // A shard that it has or waits for comes first, so that the choice does not change.
+        Comparator<Integer> suitability = Comparator.<Integer, Boolean>comparing(it -> isFairTrial(it, share))
+                .thenComparing(it -> keepers[it] == share || waiters[it] == share)
+                .thenComparing(it -> targets[it] == null || hasTaker(it))
+                .thenComparing(it -> keepers[it] == null)
+                .thenComparingLong(it -> healthyById.getOrDefault(idOfTarget(it), 0L));
+        downwards().filter(shard -> maySpare(shard) && (own.length == 0 || isFairTrial(shard, share))).boxed()
+                .max(suitability).ifPresent(shard -> {
+                    if (own.length > 0) {
+                        redirect(own[0], targets[shard]);
+                        dropped.set(own[0], keepers[own[0]] == share);
+                    }
+                    redirect(shard, share);
+                });
+    }
+
+    private String idOfTarget(int shard) {
+        Share target = targets[shard];
+        return target == null ? "" : target.replica.id();
+    }
+
+    /** Whether a failure of this shard would say something about this replica. */
+    private boolean isFairTrial(int shard, Share share) {
+        return keepers[shard] == share
+                ? !share.hasFailed(shard) && !crashing.get(shard)
+                : !isTroubled(shard);
+    }
+
+    /** Replicas take turns: one on trial keeps its shard until its trial has ended. */
+    private boolean maySpare(int shard) {
+        Share target = targets[shard];
+        return target == null || !target.isOnTrial();
+    }
+
+    private void redirect(int shard, @Nullable Share target) {
+        targets[shard] = target;
+        moving.set(shard, keepers[shard] != null && keepers[shard] != target);
     }
 
     private void checkInvariants() {
@@ -317,12 +402,20 @@ public final class Plan {
 
     /** Whether the block of the shard must end, because its next owner is the first in the queue. */
     boolean isReadyToMove(int shard) {
+        if (dropped.get(shard)) {
+            return true;
+        }
         return moving.get(shard) && waiters[shard] != null && waiters[shard].equals(targets[shard]);
     }
 
     /** Whether the shard will have an owner, and nobody is in its queue. */
     boolean lacksSuccessor(int shard) {
         return hasTaker(shard) && !awaited.get(shard);
+    }
+
+    /** The number of shards whose work has neither failed nor crashed recently. */
+    int healthyShards() {
+        return (int) upwards().filter(shard -> !isTroubled(shard)).count();
     }
 
     /** Whether a replica other than this one has lent the shard. */
@@ -360,7 +453,7 @@ public final class Plan {
             if (holder.record().stuck().get(shard)) {
                 return ShardState.STUCK;
             }
-            if (holder.details().suspects().get(shard) && holder.details().crashes() >= Crashes.PAUSE_FROM) {
+            if (holder.details().crashing().get(shard)) {
                 return ShardState.CRASHING;
             }
             if (isFailing(shard)) {

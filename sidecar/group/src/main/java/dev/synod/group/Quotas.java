@@ -8,8 +8,8 @@ final class Quotas {
     private Quotas() {}
 
     /**
-     * Sets the quotas. They are as even as the limits of the shares allow. An odd shard stays with a replica
-     * that has it, and otherwise goes to the first one in {@code shares}.
+     * Sets the quotas. They are as even as the limits of the shares allow. A shard of the remainder stays
+     * with a replica that has it, and otherwise goes to the first one in {@code shares}.
      */
     static void divide(List<Share> shares, int shardCount) {
         int left = shardCount;
@@ -18,6 +18,7 @@ final class Quotas {
             left -= share.quota;
         }
         left = fill(shares, left, Share::wanted);
+        left = fill(shares, left, Share::tolerable);
         fill(shares, left, Share::possible);
     }
 

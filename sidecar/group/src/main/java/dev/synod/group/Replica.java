@@ -38,7 +38,11 @@ public record Replica(String id, String identity, long joinRevision, ReplicaReco
     }
 
     Replica withoutDetails() {
-        return new Replica(id, identity, joinRevision, record.withoutDetails(), held, awaited, usesCount);
+        return with(record.withoutDetails());
+    }
+
+    Replica with(ReplicaRecord other) {
+        return new Replica(id, identity, joinRevision, other, held, awaited, usesCount);
     }
 
     boolean isReady() {

@@ -8,6 +8,7 @@ import dev.synod.claim.Standing;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +22,16 @@ import org.jspecify.annotations.Nullable;
  * @param crashes how many owners of those shards have died in a row
  * @param returnSeconds how long its shards wait for its identity when it has gone
  * @param absent the hash codes of the identities for which it waits
+ * @param appendix null if the replica or the member that shows it has release 0.9.0
  */
 public record ReplicaDetails(boolean seesDetails, Standing standing, Health health, Obstacle obstacle,
         int limit, BitSet lent, BitSet suspects, int crashes, Followed followed, int returnSeconds,
-        List<Integer> absent) {
+        List<Integer> absent, @Nullable Appendix appendix) {
     static final int ABSENT_MAX = 8;
 
     /** Whether its work succeeds, best first. Records store the position of a constant. */
     public enum Health {
-        /** A shard works here that has failed at another replica. It takes any number of those. */
+        /** A shard has worked here that fails at another replica. It takes any number of those. */
         PROVEN,
         /** It takes one shard that fails at another replica. */
         WORKING,
@@ -65,10 +67,45 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         static final Followed NONE = new Followed(0, 0);
     }
 
+    /**
+     * The fields that release 0.9.0 neither writes nor passes on.
+     *
+     * @param isSeen false while its member hides the appendix, so that it plans without it
+     * @param delayed its own and the free shards that are in backoff, because their earlier owners have died
+     * @param reserved the shards that wait for each absent identity; empty if the record has no room for them
+     */
+    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved) {}
+
+    ReplicaDetails with(@Nullable Appendix other) {
+        return new ReplicaDetails(seesDetails, standing, health, obstacle, limit, lent, suspects, crashes,
+                followed, returnSeconds, absent, other);
+    }
+
+    /** Whether the block of this shard has not started, because its earlier owners have died. */
+    public boolean isDelayed(int shard) {
+        return appendix != null && appendix.delayed.get(shard);
+    }
+
+    /** The shards that are blamed for more than one death, as far as it shows them. */
+    public BitSet crashing() {
+        var crashing = crashes >= Crashes.BACKOFF_FROM ? (BitSet) suspects.clone() : new BitSet();
+        if (appendix != null) {
+            crashing.or(appendix.delayed);
+        }
+        return crashing;
+    }
+
+    /** The shards that wait for the absent identity with this index; empty if they are unknown. */
+    public BitSet reservedFor(int index) {
+        return appendix == null || index >= appendix.reserved.size()
+                ? new BitSet()
+                : appendix.reserved.get(index);
+    }
+
     /** What release 0.8.0 assumes: a shard that has failed goes to any replica without failures. */
     static ReplicaDetails assumed(BitSet failed) {
         return new ReplicaDetails(false, Standing.READY, failed.isEmpty() ? Health.PROVEN : Health.FAILING,
-                Obstacle.NONE, 0, failed, new BitSet(), 0, Followed.NONE, 0, List.of());
+                Obstacle.NONE, 0, failed, new BitSet(), 0, Followed.NONE, 0, List.of(), null);
     }
 
     /** Why the replica takes fewer shards than others, for people; empty if it takes its share. */
@@ -100,6 +137,12 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         out.writeNaturalInt(returnSeconds);
         out.writeByte(absent.size());
         absent.forEach(out::writeInt);
+        if (appendix != null) {
+            out.writeBoolean(appendix.isSeen);
+            ReplicaRecord.writeShards(out, appendix.delayed);
+            out.writeByte(appendix.reserved.size());
+            appendix.reserved.forEach(shards -> ReplicaRecord.writeShards(out, shards));
+        }
         return Bytes.of(out.toArray());
     }
 
@@ -115,18 +158,25 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
                     ReplicaRecord.readShards(in, count), ReplicaRecord.readShards(in, count),
                     in.readNaturalInt(),
                     new Followed(atMost(in.readNaturalInt(), GroupSettings.SHARDS_MAX), in.readNaturalInt()),
-                    in.readNaturalInt(), readAbsent(in));
+                    in.readNaturalInt(), readList(in, in::readInt), readAppendix(in, count));
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static List<Integer> readAbsent(ByteReader in) {
-        List<Integer> absent = new ArrayList<>();
+    private static @Nullable Appendix readAppendix(ByteReader in, int count) {
+        return in.remaining() == 0
+                ? null
+                : new Appendix(in.readBoolean(), ReplicaRecord.readShards(in, count),
+                        readList(in, () -> ReplicaRecord.readShards(in, count)));
+    }
+
+    private static <T> List<T> readList(ByteReader in, Supplier<T> element) {
+        List<T> list = new ArrayList<>();
         for (int left = atMost(in.readByte(), ABSENT_MAX); left > 0; left--) {
-            absent.add(in.readInt());
+            list.add(element.get());
         }
-        return List.copyOf(absent);
+        return List.copyOf(list);
     }
 
     private static <T> T constant(ByteReader in, T[] all) {

@@ -4,8 +4,10 @@ import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.state.GroupNames;
 import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +30,31 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
                 ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
     }
 
+    /** As a member of release 0.8.0 shows it. */
     ReplicaRecord withoutDetails() {
         return new ReplicaRecord(settings, state, failed, error, stuck, null);
     }
 
-    /** This record with as much of its error as fits. Members ignore a record that is too large. */
+    /** As a member of release 0.9.0 shows it. */
+    ReplicaRecord withoutAppendix() {
+        return with(null);
+    }
+
+    private ReplicaRecord with(@Nullable Appendix appendix) {
+        return new ReplicaRecord(settings, state, failed, error, stuck,
+                details == null ? null : details.with(appendix));
+    }
+
+    /** This record with as much of its appendix and error as fits. Members ignore one that is too large. */
     ReplicaRecord fitting() {
+        Appendix appendix = details == null ? null : details.appendix();
+        if (appendix == null || encode().length() <= GroupNames.RECORD_BYTES_MAX) {
+            return withFittingError();
+        }
+        return with(new Appendix(appendix.isSeen(), new BitSet(), List.of())).withFittingError();
+    }
+
+    private ReplicaRecord withFittingError() {
         int excess = error.isEmpty() ? 0 : encode().length() - GroupNames.RECORD_BYTES_MAX;
         if (excess <= 0) {
             return this;

@@ -112,10 +112,22 @@ final class Shards {
                 .count();
     }
 
-    /** Whether a block has returned without an error, or one has been running for this time. */
-    boolean hasSucceeded(long nanos) {
-        return hasReturned || shards.values().stream().anyMatch(
+    /** Whether a block has returned without an error. */
+    boolean hasReturned() {
+        return hasReturned;
+    }
+
+    /** Whether a block has been running for this time. */
+    boolean hasRun(long nanos) {
+        return shards.values().stream().anyMatch(
                 shard -> shard.phase == Phase.RUNNING && alarm.nowNanos() - shard.sinceNanos >= nanos);
+    }
+
+    /** The shards whose blocks have started, and have not ended. */
+    BitSet running() {
+        var numbers = new BitSet();
+        shards.values().stream().filter(Shard::hasBlock).forEach(shard -> numbers.set(shard.number));
+        return numbers;
     }
 
     BitSet stuck() {
@@ -192,7 +204,7 @@ final class Shards {
     private void followLock(Shard shard) {
         LockClaim.State state = shard.lock.state();
         if (state == LockClaim.State.HELD && shard.phase == Phase.QUEUED) {
-            shard.pauseNanos = crashes.pauseNanos(shard.number);
+            shard.pauseNanos = crashes.backoffNanos(shard.number);
             enter(shard, Phase.READY);
             if (shard.pauseNanos > 0) {
                 owner.warn(new Warning.Crashing(crashes.count(shard.number)));

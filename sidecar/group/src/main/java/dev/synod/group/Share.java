@@ -1,5 +1,6 @@
 package dev.synod.group;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -12,6 +13,8 @@ final class Share {
     /** Its standing; READY if no replica is ready. */
     final Standing standing;
     private final int capacity;
+    /** Whether its trial is a quota of one shard, as in release 0.9.0. */
+    private final boolean hasTrialQuota;
 
     /** The shards that count as its own. */
     int count;
@@ -27,20 +30,26 @@ final class Share {
     int due;
 
     /** @param isAnyReady if no replica is, all count as ready */
-    Share(Replica replica, boolean isAnyReady) {
+    Share(Replica replica, boolean isAnyReady, boolean lendsForTrials) {
         this.replica = replica;
         this.details = replica.details();
         this.standing = isAnyReady ? details.standing() : Standing.READY;
+        this.hasTrialQuota = standing == Standing.ON_TRIAL && !lendsForTrials;
         int own = replica.record().settings().capacity();
         this.capacity = details.obstacle() == Obstacle.NONE
                 ? own
                 : Math.min(own, Math.max(details.limit(), replica.held().cardinality()));
     }
 
-    /** Stands for a replica that is expected back. It gets its share, and takes none of it. */
-    static Share ofAbsent(int shardCount) {
-        return new Share(new Replica("", "", 0, ReplicaRecord.ofStranger(shardCount), new BitSet(),
-                new BitSet(), false), false);
+    /**
+     * Stands for a replica that is expected back. It keeps its shards, and runs none of them.
+     *
+     * @param shards empty if only release 0.9.0 has seen it go. It then keeps an even share of any shards
+     */
+    static Share ofAbsent(int shardCount, BitSet shards) {
+        var settings = new GroupSettings(shardCount, shards.cardinality(), Bytes.EMPTY, shards);
+        var record = new ReplicaRecord(settings, ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
+        return new Share(new Replica("", "", 0, record, new BitSet(), new BitSet(), false), false, false);
     }
 
     boolean isAbsent() {
@@ -56,26 +65,32 @@ final class Share {
         return standing == Standing.READY && (details.health() != Health.FAILING || details.lent().isEmpty());
     }
 
-    /** Whether it starts a shard again that has failed there, instead of leaving it to others. */
-    boolean mayRestart() {
-        return standing == Standing.READY || count < wanted();
+    /** Whether it needs a shard to become ready, even if no replica is ready. */
+    boolean isOnTrial() {
+        return details.standing() == Standing.ON_TRIAL && replica.state() != ReplicaState.STARTING
+                && capacity > 0;
     }
 
     boolean takesFromOthers() {
         return replica.state() == ReplicaState.SETTLED
-                || standing == Standing.ON_TRIAL && replica.state() == ReplicaState.NEW;
+                || hasTrialQuota && replica.state() == ReplicaState.NEW;
     }
 
     /** The shards that it does not give away. */
     int least() {
-        return standing == Standing.READY ? lent : count;
+        return standing == Standing.READY && !isAbsent() ? lent : count;
     }
 
     /** The greatest quota while other replicas can take the rest. */
     int wanted() {
         return isPreferred()
                 ? possible()
-                : Math.min(possible(), Math.max(count, standing == Standing.ON_TRIAL ? 1 : 0));
+                : Math.min(possible(), Math.max(count, hasTrialQuota ? 1 : 0));
+    }
+
+    /** The greatest quota while replicas whose work does not fail can take the rest. */
+    int tolerable() {
+        return details.health() == Health.FAILING ? 0 : possible();
     }
 
     /** The greatest quota that it can hold. */
@@ -89,8 +104,7 @@ final class Share {
 
     /** The number of further shards that it takes because they fail at other replicas. */
     int roomForGuests() {
-        if (isAbsent() || standing != Standing.READY || !details.lent().isEmpty()
-                || replica.state() == ReplicaState.STARTING) {
+        if (isAbsent() || !details.lent().isEmpty() || replica.state() == ReplicaState.STARTING) {
             return 0;
         }
         return switch (details.health()) {

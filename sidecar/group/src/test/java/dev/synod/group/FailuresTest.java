@@ -2,8 +2,11 @@ package dev.synod.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.group.Fleet.Pod;
 import dev.synod.group.Fleet.Start;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -98,6 +101,24 @@ final class FailuresTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"5, 1", "5, 2", "6, 3"})
+    void aShardFindsTheOnlyHealthyReplicaAmongIdleOnesWithinTwoMinutes(int replicas, int shardCount) {
+        for (int healthy = 0; healthy < replicas; healthy++) {
+            var group = new Fleet();
+            List<Pod> pods = new ArrayList<>(group.settled(replicas, shardCount));
+            Pod survivor = pods.remove(healthy);
+            pods.forEach(broken -> broken.failing.set(0, shardCount));
+            pods.forEach(Pod::failAll);
+
+            for (int second = 0; second < 120 && survivor.blocks.size() < shardCount; second++) {
+                group.pass(1);
+            }
+
+            assertThat(survivor.blocks).hasSize(shardCount);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"3", "24", "256"})
     void theOnlyHealthyReplicaRunsAllShardsWithinTwoMinutes(int shardCount) {
         List<Pod> pods = fleet.settled(3, shardCount);
@@ -188,13 +209,47 @@ final class FailuresTest {
 
         assertThat(IntStream.range(1, fleet.crashes.size())
                 .mapToObj(i -> (int) (fleet.crashes.get(i) - fleet.crashes.get(i - 1)) - 1))
-                .containsExactly(0, 5, 10, 20, 40, 80, 160, 300);
+                .containsExactly(0, 5, 10, 20, 40, 80, 160, 320);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.CRASHING);
         assertThat(fleet.running()).isEqualTo(11);
 
         fleet.crashing.clear();
-        fleet.pass(340);
+        fleet.pass(700);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"24, 180", "1024, 600"})
+    void theOnlyReplicaFindsTheShardThatEndsItAmongAllOthers(int shardCount, int seconds) {
+        Pod pod = fleet.settled(1, shardCount).getFirst();
+        var settings = new GroupSettings(shardCount, 0, Bytes.EMPTY, new BitSet());
+        fleet.crashing.set(2);
+        pod.end(2, new BlockEnd.Returned());
+
+        for (int second = 0, restarts = 0; second < seconds; second++) {
+            fleet.pass(1);
+            if (restarts < fleet.crashes.size()) {
+                restarts++;
+                pod = fleet.join(pod.identity, settings, pod.standing);
+            }
+        }
+
+        assertThat(IntStream.range(0, shardCount).filter(it -> fleet.stateOf(it) != ShardState.RUNNING))
+                .containsExactly(2);
+    }
+
+    @Test
+    void aReplicaThatHasLeftWhileAWatchFailedIsNotCountedAsDead() {
+        List<Pod> pods = fleet.settled(2, 4);
+        pods.getLast().loseWatch();
+        pods.getFirst().claim.leave();
+        fleet.pass(3);
+
+        pods.getLast().refusesWatches = false;
+        fleet.pass(3);
+
+        assertThat(fleet.view().replicas()).singleElement()
+                .matches(replica -> replica.held().cardinality() == 4 && replica.details().crashes() == 0);
     }
 
     @Test
@@ -205,7 +260,7 @@ final class FailuresTest {
             fleet.pass(1);
         }
 
-        fleet.pass(5);
+        fleet.pass(8);
 
         assertThat(fleet.shares()).containsExactly(64);
     }
@@ -217,7 +272,7 @@ final class FailuresTest {
         pods.get(0).die();
         fleet.pass(3);
         pods.get(1).die();
-        fleet.pass(6);
+        fleet.pass(8);
 
         assertThat(fleet.shares()).containsExactly(32, 32);
     }
@@ -235,7 +290,7 @@ final class FailuresTest {
     @Test
     void replicasAtAnOlderMemberStillPassFailedShardsOnAndThenStopWriting() {
         List<Pod> pods = fleet.settled(2, 4);
-        pods.getLast().hasOldMember = true;
+        pods.getLast().member = ReplicaRecord::withoutDetails;
         pods.getFirst().failing.set(0, 4);
 
         pods.getFirst().failAll();

@@ -35,6 +35,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjIntConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Replicas of one group around a real state machine, in virtual time. A message takes 1 to 5 ms. */
@@ -58,6 +60,10 @@ final class Fleet {
     /** The times and the readiness of the replicas that join next. */
     ReplicaTimes times = ReplicaTimes.DEFAULT;
     boolean isReady = true;
+    /** What the member of a pod with the first version of a {@link Workload} shows of a record. */
+    UnaryOperator<ReplicaRecord> oldMember = UnaryOperator.identity();
+    /** Runs when a block has started. */
+    ObjIntConsumer<Pod> onStart = (pod, shard) -> {};
 
     private final List<Pod> pods = new ArrayList<>();
     private final SeededRandom random = new SeededRandom(1);
@@ -65,6 +71,8 @@ final class Fleet {
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
     private long nowNanos;
     private long taskCount;
+    private GroupView view = GroupReader.read(state, GROUP);
+    private long viewIndex;
 
     record Start(String pod, int shard, double atSeconds) {}
 
@@ -75,7 +83,14 @@ final class Fleet {
     }
 
     Pod join(String identity, GroupSettings settings) {
-        pods.add(new Pod(identity, settings));
+        var standing = new PodStanding(this::nowNanos);
+        standing.observe(false, isReady);
+        return join(identity, settings, standing);
+    }
+
+    /** Starts a process beside a sidecar that may have had an earlier one. */
+    Pod join(String identity, GroupSettings settings, PodStanding standing) {
+        pods.add(new Pod(identity, settings, standing));
         pods.getLast().claim.begin();
         pods.getLast().ping();
         return pods.getLast();
@@ -90,6 +105,22 @@ final class Fleet {
         pass(15);
         starts.clear();
         return joined;
+    }
+
+    long nowNanos() {
+        return nowNanos;
+    }
+
+    void later(double seconds, Runnable action) {
+        after((long) (seconds * 1e9), action);
+    }
+
+    GroupView view() {
+        if (viewIndex != state.appliedIndex()) {
+            viewIndex = state.appliedIndex();
+            view = GroupReader.read(state, GROUP);
+        }
+        return view;
     }
 
     void pass(double seconds) {
@@ -121,12 +152,12 @@ final class Fleet {
     }
 
     ShardState stateOf(int shard) {
-        return new Plan(GroupReader.read(state, GROUP)).state(shard);
+        return new Plan(view()).state(shard);
     }
 
     Reply apply(Command command) {
         Applied applied = state.apply(state.appliedIndex() + 1, CommandCodec.encode(command));
-        for (Pod pod : pods) {
+        for (Pod pod : List.copyOf(pods)) {
             applied.events().forEach(pod::notice);
             if (!applied.events().isEmpty()) {
                 pod.showSoon();
@@ -148,6 +179,7 @@ final class Fleet {
     /** A client, its session and its sidecar. */
     final class Pod implements GroupOwner, ClaimSession {
         final GroupClaim claim;
+        final String identity;
         final long session;
         /** The tokens of its blocks. */
         final TreeMap<Integer, Long> blocks = new TreeMap<>();
@@ -156,12 +188,14 @@ final class Fleet {
         /** The shards whose blocks fail at once. */
         final BitSet failing = new BitSet();
         boolean ignoresSignals;
+        /** How long its blocks continue after their signal. */
+        double finishSeconds;
         boolean isBlind;
         /** Whether its session reports the loss of a lock. */
         boolean isAttached = true;
-        /** Whether its member has release 0.8.0. */
-        boolean hasOldMember;
-        final PodStanding standing = new PodStanding(() -> nowNanos);
+        /** What its member shows of a record. */
+        UnaryOperator<ReplicaRecord> member = UnaryOperator.identity();
+        final PodStanding standing;
         boolean asksForShards = true;
         boolean refusesWatches;
         int shardsInMemoryMax = Integer.MAX_VALUE;
@@ -170,7 +204,7 @@ final class Fleet {
         @Nullable List<Runnable> heldTurns;
         @Nullable Ending ending;
 
-        private final String identity;
+        private final Runnable leaveProbe;
         private final int shardCount;
         private final String id;
         private final RequestWindow window = new RequestWindow(128);
@@ -180,8 +214,9 @@ final class Fleet {
         private boolean isShowing;
         private boolean isAlive = true;
 
-        private Pod(String identity, GroupSettings settings) {
+        private Pod(String identity, GroupSettings settings, PodStanding standing) {
             this.identity = identity;
+            this.standing = standing;
             this.shardCount = settings.shardCount();
             this.session = ((Reply.Attached) state.apply(state.appliedIndex() + 1,
                     CommandCodec.encode(new Command.OpenSession(10_000, identity, List.of(),
@@ -189,8 +224,7 @@ final class Fleet {
                     .reply()).session();
             this.id = Replica.id(session, OWNER);
             this.claim = new GroupClaim(this, this, settings, times, id);
-            standing.observe(false, isReady);
-            standing.probe().add(claim::problem);
+            this.leaveProbe = standing.probe().add(claim::problem);
         }
 
         private void ping() {
@@ -217,10 +251,22 @@ final class Fleet {
         }
 
         void die() {
+            stop();
+            apply(new Command.CloseSession(session));
+        }
+
+        /** Its sidecar notices its death, and ends its session after half a second. */
+        void crash() {
+            stop();
+            later(0.5, () -> apply(new Command.CloseSession(session)));
+        }
+
+        private void stop() {
             isAlive = false;
+            leaveProbe.run();
             claim.stop();
             blocks.clear();
-            apply(new Command.CloseSession(session));
+            pods.remove(this);
         }
 
         void end(int shard, BlockEnd end) {
@@ -247,14 +293,12 @@ final class Fleet {
             if (!isShowing) {
                 isShowing = true;
                 soon(() -> {
-                    GroupView all = GroupReader.read(state, GROUP);
-                    GroupView view = hasOldMember
-                            ? new GroupView(all.name(), all.revision(),
-                                    all.replicas().stream().map(Replica::withoutDetails).toList())
-                            : all;
+                    GroupView all = view();
+                    var shown = new GroupView(all.name(), all.revision(),
+                            all.replicas().stream().map(it -> it.with(member.apply(it.record()))).toList());
                     isShowing = false;
                     if (!isBlind) {
-                        after(MILLISECOND_NANOS, () -> changed.accept(view));
+                        after(MILLISECOND_NANOS, () -> changed.accept(shown));
                     }
                 });
             }
@@ -340,10 +384,14 @@ final class Fleet {
             if (!asksForShards) {
                 return false;
             }
-            assertThat(pods).as("no other block has shard %s of %s, or another number", shard, shardCount)
-                    .noneMatch(other -> other.shardCount == shardCount
-                            ? other.blocks.containsKey(shard)
-                            : !other.blocks.isEmpty());
+            for (Pod other : pods) {
+                if (other.shardCount == shardCount
+                        ? other.blocks.containsKey(shard)
+                        : !other.blocks.isEmpty()) {
+                    throw new AssertionError("shard %s of %s starts beside the blocks %s of %s"
+                            .formatted(shard, shardCount, other.blocks, other.identity));
+                }
+            }
             starts.add(new Start(identity, shard, nowNanos / 1e9));
             blocks.put(shard, token);
             if (failing.get(shard) || Fleet.this.failing.get(shard)) {
@@ -357,6 +405,7 @@ final class Fleet {
                     }
                 });
             }
+            onStart.accept(this, shard);
             return true;
         }
 
@@ -364,7 +413,12 @@ final class Fleet {
         public void signalled(int shard, Signal signal) {
             signalled.add(shard);
             if (!ignoresSignals) {
-                soon(() -> end(shard, new BlockEnd.Returned()));
+                Long token = blocks.get(shard);
+                later(finishSeconds, () -> soon(() -> {
+                    if (Objects.equals(token, blocks.get(shard))) {
+                        end(shard, new BlockEnd.Returned());
+                    }
+                }));
             }
         }
 
@@ -392,6 +446,7 @@ final class Fleet {
         @Override
         public void ended(Ending why) {
             ending = why;
+            leaveProbe.run();
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
 import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -27,7 +28,7 @@ final class PlanTest {
 
     private static ReplicaDetails details(Standing standing, Health health, BitSet lent) {
         return new ReplicaDetails(true, standing, health, Obstacle.NONE, 0, lent, new BitSet(), 0,
-                Followed.NONE, 0, List.of());
+                Followed.NONE, 0, List.of(), null);
     }
 
     private static <T> T any(SeededRandom random, T usual, T[] all) {
@@ -108,7 +109,10 @@ final class PlanTest {
                         anyShards(random, count),
                         anyShards(random, count), random.below(4),
                         new Followed(random.below(14), random.below(2)),
-                        random.below(2), random.chance(0.2) ? List.of(random.below(3)) : List.of());
+                        random.below(2),
+                        random.chance(0.2) ? List.of(("pod-" + random.below(8)).hashCode()) : List.of(),
+                        new Appendix(random.chance(0.95), anyShards(random, count),
+                                List.of(anyShards(random, count))));
                 Replica replica = replica(number, count, random.below(2) * random.below(6),
                         any(random, ReplicaState.SETTLED, ReplicaState.values()), anyShards(random, count),
                         details);
@@ -135,7 +139,7 @@ final class PlanTest {
     }
 
     @Test
-    void theOddShardsOfSmallGroupsSpreadOverTheReplicas() {
+    void theRemainderOfSmallGroupsSpreadsOverTheReplicas() {
         List<Replica> replicas =
                 IntStream.range(0, 3).mapToObj(number -> replica(number, 1, 0, ReplicaState.NEW,
                         new BitSet(), details(Standing.READY, Health.WORKING, new BitSet()))).toList();

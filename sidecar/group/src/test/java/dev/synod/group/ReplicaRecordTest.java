@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -23,7 +24,8 @@ final class ReplicaRecordTest {
             SMALL.failed(), SMALL.error(), SMALL.stuck(),
             new ReplicaDetails(true, Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
                     BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
-                    List.of(-1)));
+                    List.of(-1), new Appendix(true, BitSet.valueOf(new long[] {32}),
+                            List.of(BitSet.valueOf(new long[] {64})))));
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -33,9 +35,18 @@ final class ReplicaRecordTest {
 
     @Test
     void theDetailsFollowTheFieldsThatEarlierReleasesRead() {
-        assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
+        assertThat(HexFormat.of().formatHex(DETAILED.withoutAppendix().encode().array()))
                 .isEqualTo(HexFormat.of().formatHex(SMALL.encode().array())
                         + "0102010305000000010000000801000000100600000007000000080000000900000001ffffffff");
+    }
+
+    @Test
+    void theAppendixFollowsTheDetails() {
+        byte[] released = DETAILED.withoutAppendix().encode().array();
+
+        assertThat(ReplicaRecord.decode(Bytes.of(released))).isEqualTo(DETAILED.withoutAppendix());
+        assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
+                .isEqualTo(HexFormat.of().formatHex(released) + "010100000020010100000040");
     }
 
     @Test
@@ -63,7 +74,8 @@ final class ReplicaRecordTest {
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), all);
 
         var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
-                Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1));
+                Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1),
+                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all)));
 
         var largest =
                 new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,

@@ -162,7 +162,7 @@ final class StandingTest {
 
     @Test
     void allCountVotesAsBeforeWhileOneReplicaHasAnOlderMember() {
-        fleet.settled(1, 4).getFirst().hasOldMember = true;
+        fleet.settled(1, 4).getFirst().member = ReplicaRecord::withoutDetails;
         unready("new-0", 6);
         unready("new-1", 6);
 
@@ -187,14 +187,17 @@ final class StandingTest {
     }
 
     @Test
-    void aVersionWhoseWorkFailsNeverPassesTheProbeAndTriesOnlyOneShard() {
+    void aVersionWhoseWorkFailsNeverPassesTheProbeAndTriesSingleShardsWithABackoff() {
         fleet.settled(2, 12);
         Pod broken = unready("new", 12);
         broken.failing.set(0, 12);
 
         assertThat(probe(broken, 600)).startsWith("its work fails: shard ");
 
-        assertThat(fleet.starts.stream().map(Fleet.Start::shard).distinct()).hasSize(1);
+        List<Fleet.Start> trials = fleet.starts.stream().filter(start -> start.pod().equals("new")).toList();
+        assertThat(trials).hasSize(6);
+        assertThat(trials.get(1).shard()).isNotEqualTo(trials.getFirst().shard());
+        assertThat(fleet.starts).hasSize(12);
         assertThat(fleet.running()).isEqualTo(12);
     }
 
@@ -225,10 +228,52 @@ final class StandingTest {
     }
 
     @Test
-    void aReplicaForWhichThereIsNoShardPassesTheProbe() {
-        fleet.settled(2, 2);
+    void podsBorrowTheOnlyShardInTurnToPassTheProbe() {
+        fleet.settled(1, 1);
+        List<Pod> added = List.of(unready("a", 1), unready("b", 1), unready("c", 1));
+
+        for (int second = 0; second < 30; second++) {
+            added.forEach(pod -> pod.standing.observe(false, pod.probe().isEmpty()));
+            fleet.pass(1);
+        }
+
+        assertThat(added).allMatch(pod -> pod.probe().isEmpty());
+        assertThat(fleet.starts).map(Fleet.Start::pod).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void aPodThatNeverGetsReadyDoesNotKeepTheOnlyShardFromItsSuccessor() {
+        unready("old", 1);
+        fleet.pass(600);
+
+        assertThat(probe(unready("new", 1), 10)).isEmpty();
+        assertThat(fleet.shares()).containsExactly(0, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void besideAnEarlierReleaseAPodPassesTheProbeIfTheBalanceHasNoShardForIt(boolean passesDetailsOn) {
+        fleet.settled(2, 2).getFirst().member =
+                passesDetailsOn ? ReplicaRecord::withoutAppendix : ReplicaRecord::withoutDetails;
 
         assertThat(probe(unready("new", 2), 8)).isEmpty();
+
+        fleet.pass(120);
+        long index = fleet.state.appliedIndex();
+        fleet.pass(600);
+        assertThat(fleet.state.appliedIndex()).isEqualTo(index);
         assertThat(fleet.starts).isEmpty();
+    }
+
+    @Test
+    void aPodWithAStaleMarkTakesAllShardsOfABrokenPodThatIsReady() {
+        Pod broken = fleet.settled(1, 4).getFirst();
+        Pod healthy = unready("healthy", 4);
+        broken.failing.set(0, 4);
+        broken.failAll();
+
+        fleet.pass(200);
+
+        assertThat(healthy.blocks).hasSize(4);
     }
 }

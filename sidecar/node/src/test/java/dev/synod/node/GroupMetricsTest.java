@@ -61,7 +61,7 @@ final class GroupMetricsTest {
         long session = store(member, 1, "shop/orders", 8, 0);
         var details = new ReplicaDetails(true, Standing.READY, ReplicaDetails.Health.WORKING,
                 ReplicaDetails.Obstacle.NONE, 0, new BitSet(), BitSet.valueOf(new long[] {1 << 5}), 2,
-                new ReplicaDetails.Followed(0, 0), 0, List.of());
+                new ReplicaDetails.Followed(0, 0), 0, List.of(), null);
         var out = new ByteWriter(32);
         out.writeBytes(record(8, 0));
         out.writeBytes(details.encode());

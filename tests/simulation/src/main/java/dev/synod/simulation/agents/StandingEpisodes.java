@@ -88,7 +88,7 @@ final class StandingEpisodes {
         });
     }
 
-    /** The probe of a broken version never passes, and that of a good one does. Each tries one shard. */
+    /** The probe of a broken version never passes, and that of a good one does. A trial takes one shard. */
     void rollOutWithProbe() {
         GroupPod next = unready(episodes.start());
         boolean isBroken = pods.random().chance(0.5);
@@ -107,7 +107,8 @@ final class StandingEpisodes {
             return;
         }
         List<Block> tried = group.moves().started().stream().filter(block -> block.pod() == pod).toList();
-        require(passes != isBroken && tried.stream().map(block -> block.shard).distinct().count() == 1,
+        // Further trials follow after 10 and 20 s.
+        require(passes != isBroken && !tried.isEmpty() && tried.size() <= (isBroken ? 3 : 1),
                 "group-probe", "the probe of " + pod + " gives " + passes + " after " + tried);
         group.stop(pod);
         episodes.cure();
