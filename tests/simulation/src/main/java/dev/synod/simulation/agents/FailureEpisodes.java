@@ -64,10 +64,8 @@ final class FailureEpisodes {
             }
         };
         group.blocks().forEach(group.work);
-        // Further replicas without a shard are tried too, with growing pauses in between.
-        boolean areManyIdle = group.staying().size() > Math.max(3, episodes.shardCount());
-        within(areManyIdle ? 600_000 : 120_000, () -> healthy.blocks().size() == episodes.shardCount(),
-                "group-broken", episodes::cure);
+        within(120_000, () -> healthy.blocks().size() == episodes.shardCount(), "group-broken",
+                episodes::cure);
     }
 
     /** Two pods end in a row. After that, the shard has a pause that grows, although the pods restart. */

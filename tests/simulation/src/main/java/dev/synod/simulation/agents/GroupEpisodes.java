@@ -259,9 +259,9 @@ final class GroupEpisodes {
             require(maxShards != 0 || group.blocks().size() == shardCount, "group-late",
                     "only these run: " + group.blocks());
             blind.isBlind = false;
+            // Its last watch may still be silent.
+            after(blind.silentMillis, () -> finish(() -> {}));
             blind.silentMillis = 0;
-            // Its last watch may still be silent. Then it takes the pod that left for dead, for 30 s.
-            after(50_000, () -> finish(() -> {}));
         });
     }
 

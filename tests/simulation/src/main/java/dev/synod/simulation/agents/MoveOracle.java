@@ -146,15 +146,15 @@ final class MoveOracle {
         if (queue.isEmpty()) {
             signalledWithoutSuccessor.add(block);
         }
-        // A waiter can leave just after the holder has seen it: if it hangs, or a failure changes the plan.
-        boolean mayHaveLeft =
-                staying.stream().anyMatch(pod -> pod.hangs) || ends.stream().anyMatch(End::hasFailed);
+        // A waiter can leave just after the holder has seen it: if it hangs, or this shard has failed.
+        boolean mayHaveLeft = staying.stream().anyMatch(pod -> pod.hangs)
+                || ends.stream().anyMatch(end -> end.hasFailed && end.block.shard == block.shard);
         if (signal == Signal.BALANCE && queue.isEmpty() && !mayHaveLeft) {
             throw new Violation("group-gap", block + " is signalled for the balance, but nobody waits");
         }
         boolean isAnyOnTrial =
                 staying.stream().anyMatch(pod -> pod.standing.forLastingWork() == Standing.ON_TRIAL);
-        if (signal == Signal.BALANCE && !isAnyOnTrial
+        if (signal == Signal.BALANCE && !isAnyOnTrial && !queue.isEmpty()
                 && pods.nowMillis() - joinedMillis(queue.getFirst().claimant()) < SETTLE_MILLIS) {
             throw new Violation("group-settle", block + " is signalled for the new " + queue.getFirst());
         }
