@@ -1,0 +1,394 @@
+package dev.synod.group;
+
+import dev.synod.group.Combination.Event;
+import dev.synod.group.Combination.Option;
+import dev.synod.group.Combination.Probe;
+import dev.synod.group.Combination.Rollout;
+import dev.synod.group.Combination.Work;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Judges a {@link Story} by the five promises of docs/use/groups.md. It sees the pods, their blocks, and what
+ * people see of the group. It has its own copy of the times that the manual states.
+ */
+final class Promises {
+    enum Promise {
+        HEALTHY_WORK_RUNS,
+        BROKEN_VERSION_STOPS,
+        HEALTHY_VERSION_ROLLS_OUT,
+        NOTHING_MOVES_WITHOUT_NEED,
+        NO_WORK_STOPS_IN_SILENCE
+    }
+
+    /** The limits that the manual names, with the words by which it does so. */
+    enum Limit {
+        RECREATE("`Recreate`"),
+        NO_GOOD_SHARD("no shard works in any pod"),
+        TOO_FEW_SHARDS("more pods than working shards"),
+        WAITS_FOR_BROKEN_POD("Kubernetes waits for a broken pod"),
+        NOBODY_REMEMBERS("no other replica stays"),
+        CRASH_LOOPS("several pods crash in a loop, and count as ready"),
+        LOAN("a shard has moved because it failed"),
+        TRIAL("a pod needs a trial");
+
+        final String words;
+
+        Limit(String words) {
+            this.words = words;
+        }
+    }
+
+    private static final int RECOVERY_SECONDS = 120;
+    private static final int RECOVERY_FROM_CRASHES_SECONDS = 300;
+    /** A block has done work when it has run for this time. */
+    private static final int WORK_SECONDS = 5;
+    /** A frozen owner looks alive for its TTL. */
+    private static final int SILENCE_SECONDS = 15;
+
+    /** The first breach of each promise. */
+    final Map<Promise, String> breaches = new EnumMap<>(Promise.class);
+    /** The limits that have excused a breach. */
+    final Set<Limit> excuses = EnumSet.noneOf(Limit.class);
+
+    private final Story story;
+    private final Combination combination;
+    /** For each shard, the seconds since its last work in which a replica could have run it. */
+    private final int[] starved;
+    /** For each shard, the seconds of the calm in which it did not run, although it could. */
+    private final int[] missed;
+    private final int[] silent;
+    private final List<Presence> present = new ArrayList<>();
+    private final List<Absence> absences = new ArrayList<>();
+    /** The starts of good shards since the event, and since the beginning of the calm. */
+    private int moves;
+    private int calmMoves;
+    private boolean hadEvent;
+
+    /** A process that has been ready, and its good shards when it last stayed. */
+    private record Presence(KubePod pod, Fleet.Pod process, Set<Integer> shards) {}
+
+    private static final class Absence {
+        final Presence of;
+        final int since;
+        int secondsBack;
+        /** The processes that have seen it go, and are still there. */
+        final List<Fleet.Pod> witnesses;
+
+        Absence(Presence of, int since, List<Fleet.Pod> witnesses) {
+            this.witnesses = new ArrayList<>(witnesses);
+            this.of = of;
+            this.since = since;
+        }
+    }
+
+    Promises(Story story) {
+        this.story = story;
+        this.combination = story.combination;
+        this.starved = new int[combination.shards()];
+        this.missed = new int[combination.shards()];
+        this.silent = new int[combination.shards()];
+    }
+
+    /** The time of promise 1. */
+    static int recoverySeconds(Combination combination) {
+        return (combination.work().crashes() ? RECOVERY_FROM_CRASHES_SECONDS : RECOVERY_SECONDS)
+                + (combination.has(Option.RETURN_WITHIN) ? Combination.RETURN_SECONDS : 0);
+    }
+
+    private void breach(Promise promise, String what) {
+        breaches.computeIfAbsent(promise, _ -> "at %s s, %s: %s".formatted(story.now, what, pods()));
+    }
+
+    private List<KubePod> pods() {
+        return story.workload.pods;
+    }
+
+    private boolean isGood(int shard) {
+        return !combination.work().hasBadShard() || shard != story.badShard;
+    }
+
+    /** One second has passed. */
+    void tick() {
+        List<KubePod> live = pods().stream().filter(this::isLive).toList();
+        for (int shard = 0; shard < combination.shards(); shard++) {
+            followShard(shard, live);
+        }
+        checkProbes();
+        followAbsences(live);
+        if (story.now % 5 == 0) {
+            checkSilence();
+        }
+    }
+
+    private boolean isLive(KubePod pod) {
+        return pod.process != null && !pod.isFrozen && !pod.process.claim.isLeaving()
+                && (pod.isInWorkload || story.workload.members().isEmpty());
+    }
+
+    // ---- 1. Healthy work runs -----------------------------------------------------------------------------
+
+    private void followShard(int shard, List<KubePod> live) {
+        double age = -1;
+        for (KubePod pod : pods()) {
+            if (!pod.isFrozen && pod.shards().contains(shard) && story.canRun(pod, shard)) {
+                age = pod.age(shard);
+            }
+        }
+        int room = 0;
+        for (KubePod pod : live) {
+            room += story.canRun(pod, shard) ? combination.capacity() : 0;
+        }
+        boolean couldRun = room >= combination.shards();
+        silent[shard] = age >= 0 ? 0 : silent[shard] + 1;
+        missed[shard] += couldRun && age < 0 ? 1 : 0;
+        starved[shard] = age >= WORK_SECONDS ? 0 : starved[shard] + (couldRun ? 1 : 0);
+        if (starved[shard] > recoverySeconds(combination)) {
+            starves("shard " + shard + " has not worked for too long");
+        }
+    }
+
+    private void starves(String what) {
+        if (combination.work().crashes() && combination.probe() == Probe.NONE
+                && pods().stream().filter(story::isBroken).count() > 1) {
+            excuses.add(Limit.CRASH_LOOPS);
+        } else {
+            breach(Promise.HEALTHY_WORK_RUNS, what);
+        }
+    }
+
+    // ---- 2. A broken version stops its rollout ------------------------------------------------------------
+
+    private void checkProbes() {
+        if (combination.probe() != Probe.WORK) {
+            return;
+        }
+        for (KubePod pod : pods()) {
+            if (pod.isReady && pod.longestWork < WORK_SECONDS && pod.isInWorkload && !pod.isDeleted) {
+                breach(Promise.BROKEN_VERSION_STOPS, pod.name + " has passed its probe without work");
+            }
+        }
+        // A pod that has lost its label is no cost of the rollout.
+        int least = combination.replicas() - combination.maxUnavailable()
+                - (combination.event() == Event.ISOLATION ? 1 : 0);
+        if (combination.work().hasBadVersion() && hadEvent && story.workload.version == 1
+                && !story.workload.isDeleted && story.workload.size(0) < least) {
+            if (combination.rollout() == Rollout.RECREATE) {
+                excuses.add(Limit.RECREATE);
+            } else {
+                breach(Promise.BROKEN_VERSION_STOPS, "the broken version has replaced too many pods");
+            }
+        }
+    }
+
+    // ---- 3. A healthy version rolls out -------------------------------------------------------------------
+
+    void afterRollout(boolean isComplete) {
+        List<KubePod> members = story.workload.members();
+        if (isComplete || combination.work().hasBadVersion() && story.workload.version == 1) {
+            return;
+        }
+        if (combination.goodShards() == 0) {
+            excuses.add(Limit.NO_GOOD_SHARD);
+        } else if (hasTooFewShards()) {
+            excuses.add(Limit.TOO_FEW_SHARDS);
+        } else if (members.stream().anyMatch(pod -> story.isBroken(pod) && !pod.isReady)
+                && members.stream().allMatch(pod -> story.isBroken(pod) || pod.isReady)) {
+            excuses.add(Limit.WAITS_FOR_BROKEN_POD);
+        } else {
+            breach(Promise.HEALTHY_VERSION_ROLLS_OUT, "the workload is not complete");
+        }
+    }
+
+    private boolean hasTooFewShards() {
+        return combination.probe() == Probe.READINESS && pods().size() > combination.goodShards();
+    }
+
+    // ---- 4. Nothing moves without need --------------------------------------------------------------------
+
+    void beforeEvent() {
+        hadEvent = true;
+        moves = 0;
+    }
+
+    void started(KubePod pod, int shard) {
+        if (!isGood(shard)) {
+            return;
+        }
+        moves++;
+        calmMoves += story.canRun(pod, shard) ? 1 : 0;
+        for (Absence absence : absences) {
+            if (absence.of.shards.contains(shard) && !absence.of.pod.name.equals(pod.name)
+                    && absence.secondsBack == 0) {
+                if (hasFailedOutside(absence.of.pod, shard)) {
+                    excuses.add(Limit.LOAN);
+                } else {
+                    misplaced(absence, pod.name + " has started shard " + shard,
+                            !pod.isReady && pod.shards().size() == 1);
+                }
+                absence.of.shards.remove(shard);
+            }
+        }
+    }
+
+    private boolean hasFailedOutside(KubePod pod, int shard) {
+        return pods().stream().anyMatch(other -> !other.equals(pod) && other.failed.get(shard));
+    }
+
+    private void misplaced(Absence absence, String what, boolean isForTrial) {
+        if (absence.witnesses.isEmpty()) {
+            excuses.add(Limit.NOBODY_REMEMBERS);
+        } else if (isForTrial) {
+            excuses.add(Limit.TRIAL);
+        } else {
+            breach(Promise.NOTHING_MOVES_WITHOUT_NEED,
+                    what + ", but " + absence.of.pod.name + " had " + absence.of.shards);
+        }
+    }
+
+    /** Shards may leave a replica at which they fail, so only work without such faults is judged. */
+    private void followAbsences(List<KubePod> live) {
+        if (!combination.has(Option.RETURN_WITHIN) || combination.work().crashes()
+                || combination.work().hasBadReplica() || combination.work().hasBadVersion()) {
+            return;
+        }
+        for (Presence before : present) {
+            if (!live.contains(before.pod) || !before.process.equals(before.pod.process)) {
+                absences.add(new Absence(before, story.now, processes(live)));
+            }
+        }
+        present.clear();
+        for (KubePod pod : live) {
+            if (pod.isReady && pod.process != null
+                    && absences.stream().noneMatch(absence -> absence.of.pod.name.equals(pod.name))) {
+                var shards = new TreeSet<>(pod.shards());
+                shards.removeIf(shard -> !isGood(shard) || isAskedFor(shard));
+                present.add(new Presence(pod, pod.process, shards));
+            }
+        }
+        absences.removeIf(absence -> !absence.of.pod.isInWorkload || hasEnded(absence, live));
+    }
+
+    private static List<Fleet.Pod> processes(List<KubePod> live) {
+        return live.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
+    }
+
+    private boolean isAskedFor(int shard) {
+        return story.fleet.view().replicas().stream().anyMatch(replica -> replica.awaited().get(shard));
+    }
+
+    private boolean hasEnded(Absence absence, List<KubePod> live) {
+        String name = absence.of.pod.name;
+        absence.witnesses.retainAll(processes(live));
+        for (KubePod pod : live) {
+            if (pod.name.equals(name) && pod.isReady && ++absence.secondsBack == WORK_SECONDS) {
+                checkReturn(absence, pod);
+                return true;
+            }
+        }
+        return story.now - absence.since >= Combination.RETURN_SECONDS - 2;
+    }
+
+    private void checkReturn(Absence absence, KubePod pod) {
+        var shards = new TreeSet<>(pod.shards());
+        shards.removeIf(shard -> !isGood(shard));
+        // Other numbers of replicas need other shares, and in an outage no block runs.
+        boolean isComparable = combination.event() != Event.SCALING && combination.work() != Work.OUTAGE
+                && combination.event() != Event.ISOLATION;
+        if (isComparable && !shards.equals(absence.of.shards)) {
+            misplaced(absence, "it has returned to " + shards, absence.of.shards.isEmpty()
+                    || pods().stream().anyMatch(other -> !other.isReady && !other.shards().isEmpty()));
+        }
+    }
+
+    void beforeCalm() {
+        calmMoves = 0;
+        Arrays.fill(missed, 0);
+    }
+
+    void afterCalm() {
+        boolean isDisturbed = combination.work().crashes() && pods().stream()
+                .anyMatch(pod -> story.isBroken(pod) || combination.work().hasBadShard());
+        // Each crash can cost a restart, and a wait for the replica.
+        int wait = combination.has(Option.RETURN_WITHIN) ? Combination.RETURN_SECONDS : 0;
+        int missedMax = isDisturbed ? Story.CALM_SECONDS / 2 + wait : Story.CALM_SECONDS / 10;
+        for (int shard = 0; shard < missed.length; shard++) {
+            if (missed[shard] > missedMax) {
+                starves("shard %s has missed %s s".formatted(shard, missed[shard]));
+            }
+        }
+        for (KubePod pod : pods()) {
+            if (!pod.isInWorkload && !story.workload.members().isEmpty() && !pod.shards().isEmpty()) {
+                breach(Promise.HEALTHY_WORK_RUNS, pod.name + " keeps shards outside its workload");
+            }
+        }
+        // A broken pod tries a shard from time to time, which then returns.
+        long broken = pods().stream().filter(story::isBroken).count();
+        if (!isDisturbed && calmMoves > 4 * broken) {
+            if (hasTooFewShards() && calmMoves <= pods().size()) {
+                excuses.add(Limit.TRIAL);
+            } else {
+                breach(Promise.NOTHING_MOVES_WITHOUT_NEED, calmMoves + " blocks have started in the calm");
+            }
+        }
+        boolean isWell = combination.work() == Work.WELL || combination.work() == Work.SHARD_FAILS;
+        if (isWell && hadEvent && moves > movesMax()) {
+            breach(Promise.NOTHING_MOVES_WITHOUT_NEED, "the event has caused " + moves + " moves");
+        }
+    }
+
+    /** Each pod that goes or comes moves one share. A new pod can also move one shard for its trial. */
+    private int movesMax() {
+        int replicas = combination.replicas();
+        int changes = switch (combination.event()) {
+            case START, ORPHANS -> 0;
+            case DEATH, FREEZE, ISOLATION -> 2;
+            case TWO_DEATHS, SCALING -> 4;
+            case ROLLOUT -> 2 * replicas;
+            case UNDO -> 4 * replicas;
+        };
+        int fewest = Math.max(1, replicas - (combination.event() == Event.TWO_DEATHS ? 2 : 1));
+        return changes * (Math.ceilDiv(combination.shards(), fewest) + 1)
+                + (hasTooFewShards() ? replicas : 0);
+    }
+
+    // ---- 5. No work stops in silence ----------------------------------------------------------------------
+
+    private void checkSilence() {
+        GroupView view = story.fleet.view();
+        for (int shard = 0; shard < silent.length; shard++) {
+            if (silent[shard] < SILENCE_SECONDS) {
+                continue;
+            }
+            // A group without replicas does not exist.
+            if (view.replicas().stream().allMatch(Replica::isLeaving) || isExplained(shard, view)) {
+                silent[shard] = SILENCE_SECONDS / 2;
+            } else if (silent[shard] >= 2 * SILENCE_SECONDS) {
+                breach(Promise.NO_WORK_STOPS_IN_SILENCE,
+                        "shard " + shard + " does not run, and is shown as " + story.fleet.stateOf(shard));
+            }
+        }
+    }
+
+    /** Whether the view has a state for the shard, and a replica that shows its cause. */
+    private boolean isExplained(int shard, GroupView view) {
+        ShardState state = story.fleet.stateOf(shard);
+        return view.replicas().stream().anyMatch(replica -> switch (state) {
+            case RUNNING, MOVING, RESHARDING -> false;
+            case FAILING -> replica.held().get(shard) && !replica.record().error().isEmpty();
+            case CRASHING -> replica.held().get(shard) && replica.details().crashes() > 0;
+            case STUCK -> replica.record().stuck().get(shard);
+            case STARTING ->
+                    replica.state() == ReplicaState.STARTING || !replica.details().absent().isEmpty();
+            case NO_CAPACITY -> replica.record().settings().maxShards() > 0;
+            case UNCLAIMED -> !replica.details().hindrance().isEmpty();
+        }) || pods().stream().anyMatch(pod -> pod.shards().contains(shard) && combination.work().crashes());
+    }
+}

@@ -1,0 +1,90 @@
+package dev.synod.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.synod.group.Combination.Event;
+import dev.synod.group.Combination.Probe;
+import dev.synod.group.Combination.Work;
+import dev.synod.group.Promises.Limit;
+import dev.synod.group.Promises.Promise;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Groups keep their promises in all combinations of workloads, faults and events. To look at a failure, add
+ * its combination to {@link #theseCombinationsNeedNoExcuse}, which prints what the pods did.
+ */
+@Tag("slow")
+final class PromisesTest {
+    private static List<String> breaches(List<Combination> combinations) {
+        List<String> found = new ArrayList<>();
+        for (Combination combination : combinations) {
+            new Story(combination, story -> {}).play().breaches
+                    .forEach((promise, what) -> found.add(combination + " breaks " + promise + " " + what));
+        }
+        return found;
+    }
+
+    @Test
+    void allValuesOfAnyThreeDimensionsKeepThePromises() {
+        assertThat(breaches(Combination.covering(3, 1))).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void allValuesOfAnyFourDimensionsKeepThePromises() {
+        assertThat(breaches(Combination.covering(4, 1))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROLLOUT VERSION_FAILS 4 4 DEFAULT WORK MIN_READY_SECONDS",
+        "ROLLOUT VERSION_FAILS 1 1 DEFAULT WORK", "ROLLOUT WELL 1 4 DEFAULT STARTUP",
+        "START SHARD_FAILS 3 4 DEFAULT WORK MIN_READY_SECONDS", "START SHARD_FAILS 2 2 STATEFUL_SET WORK",
+        "FREEZE WELL 2 4 DEFAULT READINESS", "DEATH SHARD_CRASHES 3 24 DEFAULT NONE",
+        "TWO_DEATHS WELL 4 24 STATEFUL_SET NONE RETURN_WITHIN", "ISOLATION WELL 4 4 DEFAULT WORK"})
+    void theseCombinationsNeedNoExcuse(String combination) {
+        List<String> history = new ArrayList<>(List.of(""));
+
+        Promises promises = new Story(Combination.parse(combination), story -> {
+            String pods = story.workload.pods + "\n";
+            if (!history.getLast().endsWith(pods)) {
+                history.add(story.now + " s: " + pods);
+            }
+        }).play();
+
+        assertThat(promises.breaches).as(String.join("", history)).isEmpty();
+        assertThat(promises.excuses).as(String.join("", history)).isEmpty();
+    }
+
+    /** A replica plans without the fields that its member hides, and so makes the others plan as it does. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRolloutLeavesAnEarlierReleaseBehind(boolean passesDetailsOn) {
+        for (Combination any : Combination.covering(2, 2)) {
+            // Earlier releases have no trial for more pods than shards.
+            boolean needsShard = any.probe() == Probe.READINESS || any.probe() == Probe.STARTUP;
+            var story = new Story(new Combination(Event.ROLLOUT, Work.WELL, any.replicas(),
+                    needsShard ? 24 : any.shards(), any.rollout(), any.probe(), any.options()), it -> {});
+            story.fleet.oldMember =
+                    passesDetailsOn ? ReplicaRecord::withoutAppendix : ReplicaRecord::withoutDetails;
+
+            assertThat(story.play().breaches).as(story.combination.toString()).doesNotContainKeys(
+                    Promise.HEALTHY_WORK_RUNS, Promise.HEALTHY_VERSION_ROLLS_OUT,
+                    Promise.NO_WORK_STOPS_IN_SILENCE);
+        }
+    }
+
+    @Test
+    void theManualNamesEachLimit() throws IOException {
+        String manual = Files.readString(Path.of("../../docs/use/groups.md"));
+
+        assertThat(Limit.values()).allSatisfy(limit -> assertThat(manual).contains(limit.words));
+    }
+}
