@@ -2,6 +2,7 @@ package dev.synod.member;
 
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Applied;
+import dev.synod.state.GroupNames;
 import dev.synod.state.Limits;
 import dev.synod.state.Replay;
 import dev.synod.state.StateEvent;
@@ -34,6 +35,8 @@ final class Watches implements Part {
     private static final class Audience {
         final TreeMap<Long, Watch> watches = new TreeMap<>();
         long showAtNanos = Long.MIN_VALUE;
+        /** According to the name of a lock of a shard that has changed. */
+        int shardCount;
         /** Not null if the group has changed since its watches became due. */
         Deadlines.@Nullable Key refresh;
     }
@@ -97,6 +100,15 @@ final class Watches implements Part {
      * these watches, by this much for each.
      */
     private static final long GROUP_SPACING_NANOS = 2_000_000;
+
+    /**
+     * The least time between two messages, for each shard. A view costs this member and each replica time for
+     * all shards, and a move of many shards changes the group all the time. Without this, the views of a
+     * large group take the processors from the releases and grants of its shards.
+     */
+    private static final long SHARD_SPACING_NANOS = 64_000;
+    /** The spacing of the largest group. A name with a greater number of shards is a mistake. */
+    private static final long SHARDS_SPACING_NANOS_MAX = 1_024 * SHARD_SPACING_NANOS;
 
     private final MemberContext context;
     private final Reads reads;
@@ -268,7 +280,7 @@ final class Watches implements Part {
         List<Watch> overrun = new ArrayList<>();
         started.match(applied.events(), eventsMax + 1, (watch, events) -> {
             if (watch.audience != null) {
-                changed(watch.audience);
+                changed(watch.audience, events.getFirst());
                 return;
             }
             List<StateEvent> wanted = watch.debt == Debt.NONE ? watch.wanted(events) : List.of();
@@ -284,8 +296,11 @@ final class Watches implements Part {
         overrun.forEach(watch -> end(watch, Failure.COMPACTED, applied.revision()));
     }
 
-    private void changed(Audience audience) {
+    private void changed(Audience audience, StateEvent event) {
         if (audience.refresh == null) {
+            int shardCount =
+                    event instanceof StateEvent.OfLock lock ? GroupNames.shardCountOf(lock.name()) : 0;
+            audience.shardCount = shardCount == 0 ? audience.shardCount : shardCount;
             audience.refresh = refreshes.add(audience.showAtNanos, audience);
         }
     }
@@ -336,7 +351,8 @@ final class Watches implements Part {
         for (Audience due = refreshes.takeDue(context.nowNanos()); due != null;
                 due = refreshes.takeDue(context.nowNanos())) {
             due.refresh = null;
-            due.showAtNanos = context.nowNanos() + GROUP_SPACING_NANOS * due.watches.size();
+            due.showAtNanos = context.nowNanos() + Math.max(GROUP_SPACING_NANOS * due.watches.size(),
+                    Math.min(SHARD_SPACING_NANOS * due.shardCount, SHARDS_SPACING_NANOS_MAX));
             due.watches.values().forEach(watch -> owe(watch, Debt.STATE));
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.WatchNotice;
 import dev.synod.state.Command;
+import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import java.util.ArrayList;
@@ -41,6 +42,26 @@ final class GroupWatchTest {
 
         cluster.await(() -> shownRevisions(last).contains(leader.member.state().revision()));
         assertThat(shownRevisions(last)).hasSizeLessThan(5);
+    }
+
+    /** The number of views while 50 shards get an owner, one in every 20 ms. */
+    private int viewsOfAMove(int shardCount) {
+        long watch = leader.watch(new WatchTarget.OfGroup("n/g" + shardCount));
+        long session = leader.open(600_000);
+        for (int shard = 0; shard < 50; shard++) {
+            leader.reply(new Command.AcquireLock(Request.unremembered(session),
+                    "n/_synod-group/g%s/shard-%s-%s".formatted(shardCount, shardCount, shard), "o",
+                    LockMode.EXCLUSIVE, 1, true));
+            cluster.pass(20);
+        }
+        cluster.await(() -> shownRevisions(watch).contains(leader.member.state().revision()));
+        return shownRevisions(watch).size();
+    }
+
+    @Test
+    void aGroupWithManyShardsMergesMoreChangesThanASmallOne() {
+        assertThat(viewsOfAMove(64)).isGreaterThan(45);
+        assertThat(viewsOfAMove(1_024)).isLessThan(25);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package dev.synod.state;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,9 @@ public final class GroupNames {
 
     /** The beginning of the part of a key that is bound to the session of a replica. */
     public static final String REPLICA = "replica-";
+
+    /** The beginning of the part of the lock of a shard, which continues with {@code COUNT-NUMBER}. */
+    private static final Pattern SHARD = Pattern.compile("shard-([1-9]\\d{0,3})-");
 
     /** The record of a replica is never larger. */
     public static final int RECORD_BYTES_MAX = 1_280;
@@ -39,6 +44,12 @@ public final class GroupNames {
     public static String stored(String group, String part) {
         int start = group.indexOf('/') + 1;
         return group.substring(0, start) + PREFIX + group.substring(start) + '/' + part;
+    }
+
+    /** The number of shards that the name of a lock of a group states; 0 unless it is that of a shard. */
+    public static int shardCountOf(String stored) {
+        Matcher part = SHARD.matcher(stored).region(stored.lastIndexOf('/') + 1, stored.length());
+        return part.lookingAt() ? Integer.parseInt(part.group(1)) : 0;
     }
 
     /** The names of the locks or keys of a group whose part is this word, followed by a number. */
