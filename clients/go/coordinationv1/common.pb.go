@@ -256,7 +256,7 @@ const (
 	ErrorReason_ERROR_REASON_PERMISSION_DENIED ErrorReason = 51
 	// INTERNAL: an error in the sidecar, which then stops; the text is for its developers.
 	ErrorReason_ERROR_REASON_DEFECT ErrorReason = 52
-	// UNAVAILABLE: the pod is a copy, as from kubectl debug, and may not campaign until it gets the labels of Synod.
+	// UNAVAILABLE: the pod may not campaign, because it is a copy, as from kubectl debug, or has left its workload.
 	ErrorReason_ERROR_REASON_POD_IS_COPY ErrorReason = 53
 	// DEADLINE_EXCEEDED: a hold of a job got no run within its wait, because none was due or another client has it.
 	ErrorReason_ERROR_REASON_JOB_NOT_DUE ErrorReason = 60

@@ -123,6 +123,7 @@ type CampaignResponse struct {
 	//	*CampaignResponse_Queued_
 	//	*CampaignResponse_Elected_
 	//	*CampaignResponse_Deposed_
+	//	*CampaignResponse_ResignRequested_
 	Message isCampaignResponse_Message `protobuf_oneof:"message"`
 	// The revision of the state when this happened, or a later one.
 	Revision      int64 `protobuf:"varint,4,opt,name=revision,proto3" json:"revision,omitempty"`
@@ -194,6 +195,15 @@ func (x *CampaignResponse) GetDeposed() *CampaignResponse_Deposed {
 	return nil
 }
 
+func (x *CampaignResponse) GetResignRequested() *CampaignResponse_ResignRequested {
+	if x != nil {
+		if x, ok := x.Message.(*CampaignResponse_ResignRequested_); ok {
+			return x.ResignRequested
+		}
+	}
+	return nil
+}
+
 func (x *CampaignResponse) GetRevision() int64 {
 	if x != nil {
 		return x.Revision
@@ -220,11 +230,18 @@ type CampaignResponse_Deposed_ struct {
 	Deposed *CampaignResponse_Deposed `protobuf:"bytes,3,opt,name=deposed,proto3,oneof"`
 }
 
+type CampaignResponse_ResignRequested_ struct {
+	// The candidate should resign. This message has no revision.
+	ResignRequested *CampaignResponse_ResignRequested `protobuf:"bytes,5,opt,name=resign_requested,json=resignRequested,proto3,oneof"`
+}
+
 func (*CampaignResponse_Queued_) isCampaignResponse_Message() {}
 
 func (*CampaignResponse_Elected_) isCampaignResponse_Message() {}
 
 func (*CampaignResponse_Deposed_) isCampaignResponse_Message() {}
+
+func (*CampaignResponse_ResignRequested_) isCampaignResponse_Message() {}
 
 // A request to change the proclaimed value.
 type ProclaimRequest struct {
@@ -1329,6 +1346,53 @@ func (x *CampaignResponse_Deposed) GetCause() Cause {
 	return Cause_CAUSE_UNSPECIFIED
 }
 
+// The pod of this agent may no longer lead, as when it has left its workload. The candidate keeps its place or its
+// leadership until it resigns. It should end its work, resign, and campaign again. Since release 0.10.0.
+type CampaignResponse_ResignRequested struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The cause, for people.
+	Message       string `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CampaignResponse_ResignRequested) Reset() {
+	*x = CampaignResponse_ResignRequested{}
+	mi := &file_synod_coordination_v1_election_service_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CampaignResponse_ResignRequested) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CampaignResponse_ResignRequested) ProtoMessage() {}
+
+func (x *CampaignResponse_ResignRequested) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_election_service_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CampaignResponse_ResignRequested.ProtoReflect.Descriptor instead.
+func (*CampaignResponse_ResignRequested) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_election_service_proto_rawDescGZIP(), []int{1, 3}
+}
+
+func (x *CampaignResponse_ResignRequested) GetMessage() string {
+	if x != nil {
+		return x.Message
+	}
+	return ""
+}
+
 var File_synod_coordination_v1_election_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_election_service_proto_rawDesc = "" +
@@ -1341,11 +1405,12 @@ const file_synod_coordination_v1_election_service_proto_rawDesc = "" +
 	"\arequest\x18\x03 \x01(\v2\x1e.synod.coordination.v1.RequestR\arequest\x12\x12\n" +
 	"\x04name\x18\x04 \x01(\tR\x04name\x12!\n" +
 	"\fcandidate_id\x18\x05 \x01(\tR\vcandidateId\x12\x14\n" +
-	"\x05value\x18\x06 \x01(\fR\x05value\"\xd7\x03\n" +
+	"\x05value\x18\x06 \x01(\fR\x05value\"\xea\x04\n" +
 	"\x10CampaignResponse\x12H\n" +
 	"\x06queued\x18\x01 \x01(\v2..synod.coordination.v1.CampaignResponse.QueuedH\x00R\x06queued\x12K\n" +
 	"\aelected\x18\x02 \x01(\v2/.synod.coordination.v1.CampaignResponse.ElectedH\x00R\aelected\x12K\n" +
-	"\adeposed\x18\x03 \x01(\v2/.synod.coordination.v1.CampaignResponse.DeposedH\x00R\adeposed\x12\x1a\n" +
+	"\adeposed\x18\x03 \x01(\v2/.synod.coordination.v1.CampaignResponse.DeposedH\x00R\adeposed\x12d\n" +
+	"\x10resign_requested\x18\x05 \x01(\v27.synod.coordination.v1.CampaignResponse.ResignRequestedH\x00R\x0fresignRequested\x12\x1a\n" +
 	"\brevision\x18\x04 \x01(\x03R\brevision\x1a$\n" +
 	"\x06Queued\x12\x1a\n" +
 	"\bposition\x18\x01 \x01(\x05R\bposition\x1a.\n" +
@@ -1353,7 +1418,9 @@ const file_synod_coordination_v1_election_service_proto_rawDesc = "" +
 	"\rfencing_token\x18\x01 \x01(\x03R\ffencingToken\x1ab\n" +
 	"\aDeposed\x12#\n" +
 	"\rfencing_token\x18\x01 \x01(\x03R\ffencingToken\x122\n" +
-	"\x05cause\x18\x02 \x01(\x0e2\x1c.synod.coordination.v1.CauseR\x05causeB\t\n" +
+	"\x05cause\x18\x02 \x01(\x0e2\x1c.synod.coordination.v1.CauseR\x05cause\x1a+\n" +
+	"\x0fResignRequested\x12\x18\n" +
+	"\amessage\x18\x01 \x01(\tR\amessageB\t\n" +
 	"\amessage\"\xfa\x01\n" +
 	"\x0fProclaimRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1d\n" +
@@ -1444,74 +1511,76 @@ func file_synod_coordination_v1_election_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_election_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_election_service_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_synod_coordination_v1_election_service_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_synod_coordination_v1_election_service_proto_goTypes = []any{
-	(*CampaignRequest)(nil),            // 0: synod.coordination.v1.CampaignRequest
-	(*CampaignResponse)(nil),           // 1: synod.coordination.v1.CampaignResponse
-	(*ProclaimRequest)(nil),            // 2: synod.coordination.v1.ProclaimRequest
-	(*ProclaimResponse)(nil),           // 3: synod.coordination.v1.ProclaimResponse
-	(*ResignRequest)(nil),              // 4: synod.coordination.v1.ResignRequest
-	(*ResignResponse)(nil),             // 5: synod.coordination.v1.ResignResponse
-	(*GetLeaderRequest)(nil),           // 6: synod.coordination.v1.GetLeaderRequest
-	(*GetLeaderResponse)(nil),          // 7: synod.coordination.v1.GetLeaderResponse
-	(*ListCandidatesRequest)(nil),      // 8: synod.coordination.v1.ListCandidatesRequest
-	(*ListCandidatesResponse)(nil),     // 9: synod.coordination.v1.ListCandidatesResponse
-	(*ListElectionsRequest)(nil),       // 10: synod.coordination.v1.ListElectionsRequest
-	(*ListElectionsResponse)(nil),      // 11: synod.coordination.v1.ListElectionsResponse
-	(*TransferLeadershipRequest)(nil),  // 12: synod.coordination.v1.TransferLeadershipRequest
-	(*TransferLeadershipResponse)(nil), // 13: synod.coordination.v1.TransferLeadershipResponse
-	(*ObserveElectionRequest)(nil),     // 14: synod.coordination.v1.ObserveElectionRequest
-	(*ObserveElectionResponse)(nil),    // 15: synod.coordination.v1.ObserveElectionResponse
-	(*CampaignResponse_Queued)(nil),    // 16: synod.coordination.v1.CampaignResponse.Queued
-	(*CampaignResponse_Elected)(nil),   // 17: synod.coordination.v1.CampaignResponse.Elected
-	(*CampaignResponse_Deposed)(nil),   // 18: synod.coordination.v1.CampaignResponse.Deposed
-	(*Request)(nil),                    // 19: synod.coordination.v1.Request
-	(*ReadOptions)(nil),                // 20: synod.coordination.v1.ReadOptions
-	(*Leader)(nil),                     // 21: synod.coordination.v1.Leader
-	(*Election)(nil),                   // 22: synod.coordination.v1.Election
-	(*durationpb.Duration)(nil),        // 23: google.protobuf.Duration
-	(*ElectionEvent)(nil),              // 24: synod.coordination.v1.ElectionEvent
-	(Cause)(0),                         // 25: synod.coordination.v1.Cause
+	(*CampaignRequest)(nil),                  // 0: synod.coordination.v1.CampaignRequest
+	(*CampaignResponse)(nil),                 // 1: synod.coordination.v1.CampaignResponse
+	(*ProclaimRequest)(nil),                  // 2: synod.coordination.v1.ProclaimRequest
+	(*ProclaimResponse)(nil),                 // 3: synod.coordination.v1.ProclaimResponse
+	(*ResignRequest)(nil),                    // 4: synod.coordination.v1.ResignRequest
+	(*ResignResponse)(nil),                   // 5: synod.coordination.v1.ResignResponse
+	(*GetLeaderRequest)(nil),                 // 6: synod.coordination.v1.GetLeaderRequest
+	(*GetLeaderResponse)(nil),                // 7: synod.coordination.v1.GetLeaderResponse
+	(*ListCandidatesRequest)(nil),            // 8: synod.coordination.v1.ListCandidatesRequest
+	(*ListCandidatesResponse)(nil),           // 9: synod.coordination.v1.ListCandidatesResponse
+	(*ListElectionsRequest)(nil),             // 10: synod.coordination.v1.ListElectionsRequest
+	(*ListElectionsResponse)(nil),            // 11: synod.coordination.v1.ListElectionsResponse
+	(*TransferLeadershipRequest)(nil),        // 12: synod.coordination.v1.TransferLeadershipRequest
+	(*TransferLeadershipResponse)(nil),       // 13: synod.coordination.v1.TransferLeadershipResponse
+	(*ObserveElectionRequest)(nil),           // 14: synod.coordination.v1.ObserveElectionRequest
+	(*ObserveElectionResponse)(nil),          // 15: synod.coordination.v1.ObserveElectionResponse
+	(*CampaignResponse_Queued)(nil),          // 16: synod.coordination.v1.CampaignResponse.Queued
+	(*CampaignResponse_Elected)(nil),         // 17: synod.coordination.v1.CampaignResponse.Elected
+	(*CampaignResponse_Deposed)(nil),         // 18: synod.coordination.v1.CampaignResponse.Deposed
+	(*CampaignResponse_ResignRequested)(nil), // 19: synod.coordination.v1.CampaignResponse.ResignRequested
+	(*Request)(nil),                          // 20: synod.coordination.v1.Request
+	(*ReadOptions)(nil),                      // 21: synod.coordination.v1.ReadOptions
+	(*Leader)(nil),                           // 22: synod.coordination.v1.Leader
+	(*Election)(nil),                         // 23: synod.coordination.v1.Election
+	(*durationpb.Duration)(nil),              // 24: google.protobuf.Duration
+	(*ElectionEvent)(nil),                    // 25: synod.coordination.v1.ElectionEvent
+	(Cause)(0),                               // 26: synod.coordination.v1.Cause
 }
 var file_synod_coordination_v1_election_service_proto_depIdxs = []int32{
-	19, // 0: synod.coordination.v1.CampaignRequest.request:type_name -> synod.coordination.v1.Request
+	20, // 0: synod.coordination.v1.CampaignRequest.request:type_name -> synod.coordination.v1.Request
 	16, // 1: synod.coordination.v1.CampaignResponse.queued:type_name -> synod.coordination.v1.CampaignResponse.Queued
 	17, // 2: synod.coordination.v1.CampaignResponse.elected:type_name -> synod.coordination.v1.CampaignResponse.Elected
 	18, // 3: synod.coordination.v1.CampaignResponse.deposed:type_name -> synod.coordination.v1.CampaignResponse.Deposed
-	19, // 4: synod.coordination.v1.ProclaimRequest.request:type_name -> synod.coordination.v1.Request
-	19, // 5: synod.coordination.v1.ResignRequest.request:type_name -> synod.coordination.v1.Request
-	20, // 6: synod.coordination.v1.GetLeaderRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	21, // 7: synod.coordination.v1.GetLeaderResponse.leader:type_name -> synod.coordination.v1.Leader
-	20, // 8: synod.coordination.v1.ListCandidatesRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	22, // 9: synod.coordination.v1.ListCandidatesResponse.election:type_name -> synod.coordination.v1.Election
-	20, // 10: synod.coordination.v1.ListElectionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	22, // 11: synod.coordination.v1.ListElectionsResponse.elections:type_name -> synod.coordination.v1.Election
-	19, // 12: synod.coordination.v1.TransferLeadershipRequest.request:type_name -> synod.coordination.v1.Request
-	23, // 13: synod.coordination.v1.ObserveElectionRequest.bookmark_interval:type_name -> google.protobuf.Duration
-	22, // 14: synod.coordination.v1.ObserveElectionResponse.state:type_name -> synod.coordination.v1.Election
-	24, // 15: synod.coordination.v1.ObserveElectionResponse.events:type_name -> synod.coordination.v1.ElectionEvent
-	25, // 16: synod.coordination.v1.CampaignResponse.Deposed.cause:type_name -> synod.coordination.v1.Cause
-	0,  // 17: synod.coordination.v1.ElectionService.Campaign:input_type -> synod.coordination.v1.CampaignRequest
-	2,  // 18: synod.coordination.v1.ElectionService.Proclaim:input_type -> synod.coordination.v1.ProclaimRequest
-	4,  // 19: synod.coordination.v1.ElectionService.Resign:input_type -> synod.coordination.v1.ResignRequest
-	6,  // 20: synod.coordination.v1.ElectionService.GetLeader:input_type -> synod.coordination.v1.GetLeaderRequest
-	8,  // 21: synod.coordination.v1.ElectionService.ListCandidates:input_type -> synod.coordination.v1.ListCandidatesRequest
-	10, // 22: synod.coordination.v1.ElectionService.ListElections:input_type -> synod.coordination.v1.ListElectionsRequest
-	12, // 23: synod.coordination.v1.ElectionService.TransferLeadership:input_type -> synod.coordination.v1.TransferLeadershipRequest
-	14, // 24: synod.coordination.v1.ElectionService.ObserveElection:input_type -> synod.coordination.v1.ObserveElectionRequest
-	1,  // 25: synod.coordination.v1.ElectionService.Campaign:output_type -> synod.coordination.v1.CampaignResponse
-	3,  // 26: synod.coordination.v1.ElectionService.Proclaim:output_type -> synod.coordination.v1.ProclaimResponse
-	5,  // 27: synod.coordination.v1.ElectionService.Resign:output_type -> synod.coordination.v1.ResignResponse
-	7,  // 28: synod.coordination.v1.ElectionService.GetLeader:output_type -> synod.coordination.v1.GetLeaderResponse
-	9,  // 29: synod.coordination.v1.ElectionService.ListCandidates:output_type -> synod.coordination.v1.ListCandidatesResponse
-	11, // 30: synod.coordination.v1.ElectionService.ListElections:output_type -> synod.coordination.v1.ListElectionsResponse
-	13, // 31: synod.coordination.v1.ElectionService.TransferLeadership:output_type -> synod.coordination.v1.TransferLeadershipResponse
-	15, // 32: synod.coordination.v1.ElectionService.ObserveElection:output_type -> synod.coordination.v1.ObserveElectionResponse
-	25, // [25:33] is the sub-list for method output_type
-	17, // [17:25] is the sub-list for method input_type
-	17, // [17:17] is the sub-list for extension type_name
-	17, // [17:17] is the sub-list for extension extendee
-	0,  // [0:17] is the sub-list for field type_name
+	19, // 4: synod.coordination.v1.CampaignResponse.resign_requested:type_name -> synod.coordination.v1.CampaignResponse.ResignRequested
+	20, // 5: synod.coordination.v1.ProclaimRequest.request:type_name -> synod.coordination.v1.Request
+	20, // 6: synod.coordination.v1.ResignRequest.request:type_name -> synod.coordination.v1.Request
+	21, // 7: synod.coordination.v1.GetLeaderRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	22, // 8: synod.coordination.v1.GetLeaderResponse.leader:type_name -> synod.coordination.v1.Leader
+	21, // 9: synod.coordination.v1.ListCandidatesRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	23, // 10: synod.coordination.v1.ListCandidatesResponse.election:type_name -> synod.coordination.v1.Election
+	21, // 11: synod.coordination.v1.ListElectionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	23, // 12: synod.coordination.v1.ListElectionsResponse.elections:type_name -> synod.coordination.v1.Election
+	20, // 13: synod.coordination.v1.TransferLeadershipRequest.request:type_name -> synod.coordination.v1.Request
+	24, // 14: synod.coordination.v1.ObserveElectionRequest.bookmark_interval:type_name -> google.protobuf.Duration
+	23, // 15: synod.coordination.v1.ObserveElectionResponse.state:type_name -> synod.coordination.v1.Election
+	25, // 16: synod.coordination.v1.ObserveElectionResponse.events:type_name -> synod.coordination.v1.ElectionEvent
+	26, // 17: synod.coordination.v1.CampaignResponse.Deposed.cause:type_name -> synod.coordination.v1.Cause
+	0,  // 18: synod.coordination.v1.ElectionService.Campaign:input_type -> synod.coordination.v1.CampaignRequest
+	2,  // 19: synod.coordination.v1.ElectionService.Proclaim:input_type -> synod.coordination.v1.ProclaimRequest
+	4,  // 20: synod.coordination.v1.ElectionService.Resign:input_type -> synod.coordination.v1.ResignRequest
+	6,  // 21: synod.coordination.v1.ElectionService.GetLeader:input_type -> synod.coordination.v1.GetLeaderRequest
+	8,  // 22: synod.coordination.v1.ElectionService.ListCandidates:input_type -> synod.coordination.v1.ListCandidatesRequest
+	10, // 23: synod.coordination.v1.ElectionService.ListElections:input_type -> synod.coordination.v1.ListElectionsRequest
+	12, // 24: synod.coordination.v1.ElectionService.TransferLeadership:input_type -> synod.coordination.v1.TransferLeadershipRequest
+	14, // 25: synod.coordination.v1.ElectionService.ObserveElection:input_type -> synod.coordination.v1.ObserveElectionRequest
+	1,  // 26: synod.coordination.v1.ElectionService.Campaign:output_type -> synod.coordination.v1.CampaignResponse
+	3,  // 27: synod.coordination.v1.ElectionService.Proclaim:output_type -> synod.coordination.v1.ProclaimResponse
+	5,  // 28: synod.coordination.v1.ElectionService.Resign:output_type -> synod.coordination.v1.ResignResponse
+	7,  // 29: synod.coordination.v1.ElectionService.GetLeader:output_type -> synod.coordination.v1.GetLeaderResponse
+	9,  // 30: synod.coordination.v1.ElectionService.ListCandidates:output_type -> synod.coordination.v1.ListCandidatesResponse
+	11, // 31: synod.coordination.v1.ElectionService.ListElections:output_type -> synod.coordination.v1.ListElectionsResponse
+	13, // 32: synod.coordination.v1.ElectionService.TransferLeadership:output_type -> synod.coordination.v1.TransferLeadershipResponse
+	15, // 33: synod.coordination.v1.ElectionService.ObserveElection:output_type -> synod.coordination.v1.ObserveElectionResponse
+	26, // [26:34] is the sub-list for method output_type
+	18, // [18:26] is the sub-list for method input_type
+	18, // [18:18] is the sub-list for extension type_name
+	18, // [18:18] is the sub-list for extension extendee
+	0,  // [0:18] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_election_service_proto_init() }
@@ -1525,6 +1594,7 @@ func file_synod_coordination_v1_election_service_proto_init() {
 		(*CampaignResponse_Queued_)(nil),
 		(*CampaignResponse_Elected_)(nil),
 		(*CampaignResponse_Deposed_)(nil),
+		(*CampaignResponse_ResignRequested_)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1532,7 +1602,7 @@ func file_synod_coordination_v1_election_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_election_service_proto_rawDesc), len(file_synod_coordination_v1_election_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

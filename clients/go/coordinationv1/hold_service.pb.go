@@ -1140,13 +1140,14 @@ func (x *HoldResponse_Granted) GetFencingTokens() map[string]int64 {
 	return nil
 }
 
-// The work of a run, a shard or a set of locks must end. Signal it as after a loss, and send drop when it has ended.
-// The hold of a shard stays valid until then, however long that takes.
+// The work of a run, a shard, a leadership or a set of locks must end. Signal it as after a loss, and send drop when
+// it has ended. The hold of a shard or a leadership stays valid until then, however long that takes.
 type HoldResponse_Stop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// STOPPED or TIME_LIMIT for a run, MOVED for a shard. For a set of locks, the name of a Cause, such as BROKEN.
+	// STOPPED or TIME_LIMIT for a run, MOVED for a shard or a leadership. For a set of locks, the name of a Cause, such
+	// as BROKEN.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// What happened.
 	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`

@@ -171,7 +171,7 @@ public final class Candidacy implements AutoCloseable {
         /** Whether this is the candidate of its name in the session. */
         private boolean entered;
         private boolean resigning;
-        /** Whether it has resigned only for a while, because its listener has failed. */
+        /** Whether it has resigned only for a while, because its listener has failed or it was asked to. */
         private boolean paused;
         /** The reason why the candidacy ends, if it was not closed. */
         private @Nullable CoordinationException refusal;
@@ -307,11 +307,21 @@ public final class Candidacy implements AutoCloseable {
         }
 
         private void pause(Leadership failed) {
-            if (failed != current) {
-                return;
+            if (failed == current) {
+                resignForAWhile("onElected has failed, so the candidate tries again later");
             }
+        }
+
+        @Override
+        public void resignRequested() {
+            if (!paused && !resigning) {
+                resignForAWhile("its pod has left its workload or lost a label, so another candidate leads");
+            }
+        }
+
+        private void resignForAWhile(String why) {
             paused = true;
-            depose(new Loss(Loss.Kind.RESIGNED, "onElected has failed, so the candidate tries again later"));
+            depose(new Loss(Loss.Kind.RESIGNED, why));
             queue.add(() -> client.loop().execute(() -> {
                 claim.withdraw();
                 client.loop().later(this::resume, PAUSE_NANOS);

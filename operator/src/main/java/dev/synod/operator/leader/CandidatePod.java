@@ -24,6 +24,7 @@ import java.util.Set;
  * @param port the probe port of its agent
  * @param labelled whether it has the leader's label
  * @param cost its deletion cost; empty if it has none
+ * @param ready whether it is ready, and has not been marked as one that has left its workload
  */
 record CandidatePod(Group group, String name, String uid, String version, String address, int port,
         boolean labelled, String cost, boolean ready, boolean terminating, Set<Feature> features)
@@ -37,7 +38,9 @@ record CandidatePod(Group group, String name, String uid, String version, String
     enum Feature {
         GATE, ROUTE,
         /** It sees the annotation that asks for a handover. */
-        HANDOVER
+        HANDOVER,
+        /** It was notified that its pod has left the workload. */
+        LEFT_WORKLOAD
     }
 
     /**
@@ -60,6 +63,7 @@ record CandidatePod(Group group, String name, String uid, String version, String
         // The address of a pod that has ended, or that uses the network of its node, belongs to others.
         boolean hasAgent = port > 0 && !Boolean.TRUE.equals(pod.getSpec().getHostNetwork())
                 && !PodLife.isOver(pod);
+        Set<Feature> features = features(pod);
         return new CandidatePod(
                 new Group(meta.getNamespace(), labels.getOrDefault(AgentPod.AGENT_OF, ""),
                         shortened(annotations.getOrDefault(LeaderInjection.NAMESPACE, namespaceOfAgent(pod))),
@@ -68,7 +72,8 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 hasAgent ? Objects.requireNonNullElse(status.getPodIP(), "") : "", port,
                 "true".equals(labels.get(LeaderInjection.LEADER)),
                 shortened(annotations.getOrDefault(COST, "")),
-                PodLife.isReady(pod), pod.isMarkedForDeletion(), features(pod));
+                PodLife.isReady(pod) && !features.contains(Feature.LEFT_WORKLOAD), pod.isMarkedForDeletion(),
+                features);
     }
 
     private static Set<Feature> features(Pod pod) {
@@ -83,6 +88,10 @@ record CandidatePod(Group group, String name, String uid, String version, String
                 && pod.getSpec().getVolumes().stream()
                         .anyMatch(it -> PodFilesVolume.NAME.equals(it.getName()))) {
             features.add(Feature.HANDOVER);
+        }
+        if (PodFilesVolume.LEFT_WORKLOAD
+                .equals(pod.getMetadata().getAnnotations().get(PodFilesVolume.NOT_READY))) {
+            features.add(Feature.LEFT_WORKLOAD);
         }
         return features;
     }

@@ -281,8 +281,10 @@ public final class LeaderLabels implements AutoCloseable {
         metadata.putObject("annotations").put(LeaderInjection.HANDOVER, pod.version());
         patches.metadata(pod.reference(), metadata);
         note(pod, "HandingOver",
-                "the pod leads the election %s, but is not ready, so it is asked to hand over"
-                        .formatted(pod.group().election()));
+                "the pod leads the election %s, but %s, so it is asked to hand over"
+                        .formatted(pod.group().election(), pod.has(CandidatePod.Feature.LEFT_WORKLOAD)
+                                ? "has left its workload"
+                                : "is not ready"));
     }
 
     private void note(CandidatePod pod, String reason, String note) {

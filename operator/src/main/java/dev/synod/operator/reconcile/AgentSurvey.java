@@ -63,20 +63,27 @@ public final class AgentSurvey implements AutoCloseable {
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("synod-agent-survey").factory());
 
-    /** @param source the name of the pod's cluster or binding */
-    record User(String namespace, String name, String uid, String source, boolean hasAgent,
-            boolean hasEnded, ReadinessMarks.Need need) implements Summary {
+    /**
+     * @param source the name of the pod's cluster or binding; empty if a person has removed its label
+     * @param mark null if its agent would not see one
+     * @param place null if it never had a workload, or has ended
+     */
+    record User(String namespace, String name, String uid, String source, boolean hasAgent, boolean hasEnded,
+            boolean isReady, ReadinessMarks.@Nullable Mark mark, Workloads.@Nullable Place place)
+            implements Summary {
         static User of(Pod pod) {
             ObjectMeta meta = pod.getMetadata();
-            boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF);
+            boolean hasAgent = meta.getLabels().containsKey(AgentPod.AGENT_OF)
+                    || meta.getAnnotations().containsKey(AgentPod.INJECTED);
             return new User(meta.getNamespace(), meta.getName(), meta.getUid(),
                     meta.getLabels().getOrDefault(hasAgent ? AgentPod.AGENT_OF : AgentPod.INJECT, ""),
-                    hasAgent, PodLife.hasEnded(pod), ReadinessMarks.Need.of(pod));
+                    hasAgent, PodLife.hasEnded(pod), PodLife.isReady(pod), ReadinessMarks.Mark.of(pod),
+                    Workloads.Place.of(pod));
         }
 
         @Override
         public int bytes() {
-            return 300 + name.length();
+            return 330 + name.length();
         }
 
         @Override
@@ -86,6 +93,14 @@ public final class AgentSurvey implements AutoCloseable {
 
         Key key() {
             return new Key(namespace, source);
+        }
+
+        Workloads.@Nullable Workload workload() {
+            return place == null ? null : new Workloads.Workload(namespace, source, place.prefix());
+        }
+
+        boolean isOrphan() {
+            return place != null && place.isOrphan();
         }
 
         Pod reference() {
@@ -113,8 +128,8 @@ public final class AgentSurvey implements AutoCloseable {
                                 "%s,!%s,!%s".formatted(AgentPod.INJECT, AgentPod.AGENT_OF, Labels.SET),
                                 summary));
         this.marks = new Turns("pods", scope.registry(), System::nanoTime);
-        var readiness = new ReadinessMarks(marks, new Patches(scope.client()), watches.getFirst()::get);
-        watches.getFirst().onChange((key, before, after) -> readiness.changed(key, after));
+        var readiness = new ReadinessMarks(marks, new Patches(scope.client()), events, watches.getFirst());
+        watches.getFirst().onChange(readiness::changed);
         watches.forEach(Watched::start);
         MeterRegistry registry = scope.registry();
         this.unserved = MultiGauge.builder("coordination.pods.unserved")
@@ -147,7 +162,7 @@ public final class AgentSurvey implements AutoCloseable {
         bound.register(used.stream().flatMap(this::rowOf).toList(), true);
         Map<Tags, Integer> counts = new HashMap<>();
         for (User pod : pods) {
-            if (pod.hasAgent && !isMissing(pod.key())) {
+            if (pod.hasAgent && (pod.source.isEmpty() || !isMissing(pod.key()))) {
                 continue;
             }
             String reason = pod.hasAgent ? "ClusterMissing" : "AgentMissing";

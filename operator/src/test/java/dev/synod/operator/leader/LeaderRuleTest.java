@@ -2,6 +2,7 @@ package dev.synod.operator.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.operator.leader.CandidatePod.Feature;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,15 +16,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class LeaderRuleTest {
     private static final CandidatePod.Group GROUP = new CandidatePod.Group("billing", "shared", "", "web");
 
-    /** A star marks the label, > a route, - a deleted pod, ? an unready one, and ! its annotation. */
+    /** A star marks the label, > a route, - a deleted pod, ? an unready one, and ! one that has left. */
     private static Map<CandidatePod, Answer> group(String text) {
         Map<CandidatePod, Answer> answers = new LinkedHashMap<>();
         for (String word : text.split(" ", -1)) {
             String name = Character.toString('a' + answers.size());
             boolean labelled = word.contains("*");
+            Set<Feature> features = word.contains(">")
+                    ? EnumSet.of(Feature.GATE, Feature.ROUTE, Feature.HANDOVER)
+                    : EnumSet.noneOf(Feature.class);
+            if (word.contains("!")) {
+                features.add(Feature.LEFT_WORKLOAD);
+            }
             answers.put(new CandidatePod(GROUP, name, name, "1", "pod", 7_403, labelled,
                     labelled ? CandidatePod.COST_OF_LEADER : "", !word.contains("?"), word.contains("-"),
-                    word.contains(">") ? EnumSet.allOf(CandidatePod.Feature.class) : Set.of()),
+                    features),
                     Answer.valueOf(word.replaceAll("\\W", "")));
         }
         return answers;
@@ -84,6 +91,16 @@ final class LeaderRuleTest {
         Map<CandidatePod, Answer> group = group(text);
         assertThat(new LeaderRule(group).shouldHandOver(group.keySet().iterator().next()))
                 .isEqualTo(handsOver);
+    }
+
+    @Test
+    void aPodThatHasLeftItsWorkloadHasAProblemOnlyWhileItLeads() {
+        Map<CandidatePod, Answer> leading = group("LEADING*?! STANDBY");
+        Map<CandidatePod, Answer> outside = group("UNAVAILABLE?! UNHEALTHY");
+
+        assertThat(new LeaderRule(leading).problem(leading.keySet().iterator().next()))
+                .hasValueSatisfying(problem -> assertThat(problem.reason()).isEqualTo("LeaderLeftWorkload"));
+        assertThat(new LeaderRule(outside).problem(outside.keySet().iterator().next())).isEmpty();
     }
 
     @Test

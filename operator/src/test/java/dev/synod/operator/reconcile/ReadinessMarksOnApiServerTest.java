@@ -25,6 +25,9 @@ final class ReadinessMarksOnApiServerTest {
     @RegisterExtension static final ApiServer api = new ApiServer();
 
     private static final Duration SOON = Duration.ofSeconds(60);
+    private static final String OWNER = """
+            [{"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web", "uid": "u",
+              "controller": true}]""";
 
     private final String namespace = "marks-" + UUID.randomUUID();
 
@@ -45,11 +48,67 @@ final class ReadinessMarksOnApiServerTest {
                 .containsKey(PodFilesVolume.NOT_READY);
     }
 
-    private void setReady(String ready) {
-        api.kubectlSucceeds("", "-n", namespace, "patch", "pod", "app", "--subresource=status",
+    private void setReady(String name, String ready) {
+        api.kubectlSucceeds("", "-n", namespace, "patch", "pod", name, "--subresource=status",
                 "--type=merge",
                 "-p", "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"status\": \"%s\"}]}}"
                         .formatted(ready));
+    }
+
+    private void createInDeployment(KubernetesClient client, String name, String hash) {
+        create(client, name, "node", PodFilesVolume.NOT_READY_FILE);
+        patch(name, """
+                {"metadata": {"generateName": "web-%s-", "ownerReferences": %s}}""".formatted(hash, OWNER));
+        setReady(name, "True");
+    }
+
+    private void patch(String name, String change) {
+        api.kubectlSucceeds("", "-n", namespace, "patch", "pod", name, "--type=merge", "-p", change);
+    }
+
+    private void setOwners(String name, String owners) {
+        patch(name, "{\"metadata\": {\"ownerReferences\": %s}}".formatted(owners));
+    }
+
+    private void awaitMark(KubernetesClient client, String mark, String event) {
+        await().atMost(SOON).untilAsserted(() -> {
+            assertThat(client.pods().inNamespace(namespace).withName("isolated").require().getMetadata()
+                    .getAnnotations().getOrDefault(PodFilesVolume.NOT_READY, "")).isEqualTo(mark);
+            assertThat(client.events().v1().events().inNamespace(namespace).list().getItems())
+                    .anySatisfy(it -> assertThat(it.getNote()).contains(event));
+        });
+    }
+
+    @Test
+    void aPodThatHasLeftItsWorkloadHasTheMarkWhileAnotherPodRemainsThere() {
+        api.kubectlSucceeds("", "create", "namespace", namespace);
+        try (KubernetesClient client = new KubernetesClientBuilder().build()) {
+            var scope = new Watched.Scope(client, Set.of(namespace), new SimpleMeterRegistry());
+            try (var sources = new Sources(scope);
+                    var survey = new AgentSurvey(scope, sources,
+                            new Events(client, InstantSource.system(), "test"), pod -> {})) {
+                createInDeployment(client, "isolated", "5d9c7b6f84");
+                createInDeployment(client, "newer", "67f9b8cd5");
+                create(client, "bare", "node", PodFilesVolume.NOT_READY_FILE);
+                setReady("bare", "True");
+                survey.start(() -> true);
+
+                setOwners("isolated", "null");
+                awaitMark(client, PodFilesVolume.LEFT_WORKLOAD, "has left its workload");
+                setOwners("isolated", OWNER);
+                awaitMark(client, "", "is in its workload again");
+                setOwners("isolated", "null");
+                awaitMark(client, PodFilesVolume.LEFT_WORKLOAD, "has left its workload");
+                setOwners("newer", "null");
+                awaitMark(client, "", "no pod remains");
+
+                assertThat(isMarked(client, "newer")).isFalse();
+                assertThat(isMarked(client, "bare")).isFalse();
+            } finally {
+                client.pods().inNamespace(namespace).withGracePeriod(0).delete();
+                client.namespaces().withName(namespace).delete();
+            }
+        }
     }
 
     @Test
@@ -66,9 +125,9 @@ final class ReadinessMarksOnApiServerTest {
                 create(client, "app", "node", PodFilesVolume.NOT_READY_FILE);
                 await().atMost(SOON).until(() -> isMarked(client, "app"));
 
-                setReady("True");
+                setReady("app", "True");
                 await().atMost(SOON).until(() -> !isMarked(client, "app"));
-                setReady("False");
+                setReady("app", "False");
                 await().atMost(SOON).until(() -> isMarked(client, "app"));
 
                 assertThat(isMarked(client, "unscheduled")).isFalse();

@@ -117,6 +117,7 @@ public record ClaimCalls(Transport transport, String namespace, long session, St
                 Cause known = cause == Cause.UNRECOGNIZED ? Cause.CAUSE_UNSPECIFIED : cause;
                 call.deposed(message.getDeposed().getFencingToken(), known.name().substring(CAUSE.length()));
             }
+            case RESIGN_REQUESTED -> call.resignRequested();
             case MESSAGE_NOT_SET -> {} // from a newer sidecar
         }
     }

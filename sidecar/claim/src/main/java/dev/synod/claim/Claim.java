@@ -175,8 +175,7 @@ public final class Claim {
         if (call != null) {
             return;
         }
-        boolean mayRemain = token != 0 || isCandidate || isUncertain;
-        isWithdrawing = mayRemain && (isWithdrawing || !isRequested && !isInUse);
+        isWithdrawing = mayRemain() && (isWithdrawing || !isRequested && !isInUse);
         Step step = nextStep();
         if (step != null) {
             call = new Call(step);
@@ -185,6 +184,10 @@ public final class Claim {
             backoff.reset();
             owner.idle();
         }
+    }
+
+    private boolean mayRemain() {
+        return token != 0 || isCandidate || isUncertain;
     }
 
     private @Nullable Step nextStep() {
@@ -329,6 +332,9 @@ public final class Claim {
         };
         if (repeats) {
             repeat(step, error);
+            if (error.reason().equals("POD_IS_COPY")) {
+                leaveElection(); // otherwise it could be elected without learning of that
+            }
             return;
         }
         needsCheck &= step != Step.CHECK;
@@ -337,6 +343,15 @@ public final class Claim {
             owner.busy();
         } else {
             owner.refused(error);
+        }
+    }
+
+    /** A leader must end its work first. Another candidate resigns at once, and keeps its request. */
+    private void leaveElection() {
+        if (isInUse) {
+            owner.resignRequested();
+        } else {
+            isWithdrawing |= mayRemain();
         }
     }
 
@@ -440,6 +455,11 @@ public final class Claim {
                 }
                 owner.lost(cause);
             });
+        }
+
+        /** Reports that the sidecar asks a candidate to resign. */
+        public void resignRequested() {
+            ifCurrent(Claim.this::leaveElection);
         }
 
         /** Reports that the call has ended with an error. */

@@ -49,6 +49,12 @@ public interface ClaimOwner {
      */
     void refused(CallError error);
 
+    /**
+     * The pod of a leader may no longer lead. The owner should end its work, and then withdraw the claim.
+     * This can be reported several times.
+     */
+    default void resignRequested() {}
+
     /** The campaign is not open, so a loss would be reported late. */
     default void interrupted() {}
 

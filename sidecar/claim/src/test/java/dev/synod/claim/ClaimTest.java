@@ -165,6 +165,45 @@ class ClaimTest {
         assertThat(seen).containsExactly("CAMPAIGN", "granted 7");
     }
 
+    @Test
+    void aLeaderThatIsAskedToResignKeepsItsGrantUntilItsOwnerWithdraws() {
+        Claim election = Claim.toLead(session, session);
+        election.request(Claim.UNLIMITED);
+        last().answered(7);
+
+        last().resignRequested();
+        session.pass(60);
+        assertThat(seen).containsExactly("CAMPAIGN", "granted 7", "asked to resign");
+        election.withdraw();
+
+        assertThat(seen).endsWith("RESIGN");
+    }
+
+    @Test
+    void aCandidateThatIsAskedToResignLeavesTheQueueAndKeepsItsRequest() {
+        Claim.toLead(session, session).request(Claim.UNLIMITED);
+        last().answered(0);
+
+        last().resignRequested();
+        last().answered(0);
+        failFor(2, "UNAVAILABLE", "POD_IS_COPY");
+        last().answered(7);
+
+        assertThat(seen).containsExactly("CAMPAIGN", "RESIGN", "CAMPAIGN", "CAMPAIGN", "CAMPAIGN",
+                "granted 7");
+    }
+
+    @Test
+    void aCandidateWhoseRepeatedCampaignIsRefusedForItsPodLeavesTheQueue() {
+        Claim.toLead(session, session).request(Claim.UNLIMITED);
+        last().answered(0);
+        failFor(1, "UNAVAILABLE", "NO_LEADER");
+
+        failFor(1, "UNAVAILABLE", "POD_IS_COPY");
+
+        assertThat(seen).containsExactly("CAMPAIGN", "CAMPAIGN", "RESIGN");
+    }
+
     private Claim.Call last() {
         return calls.get(calls.size() - 1);
     }
@@ -203,6 +242,11 @@ class ClaimTest {
         @Override
         public void lost(String cause) {
             seen.add("lost");
+        }
+
+        @Override
+        public void resignRequested() {
+            seen.add("asked to resign");
         }
 
         @Override

@@ -99,7 +99,7 @@ public final class AgentNode implements Running {
         agent.bindTo(metrics.registry());
         metrics.ofCertificate(security::chain);
         PodObserver pod =
-                PodObserver.start(settings, agent.common().standing(), runtime.loop(), runtime.bulk()::every);
+                PodObserver.start(settings, agent.common(), runtime.loop(), runtime.bulk()::every);
         Campaign campaign =
                 LeaderSettings.hasGate(settings)
                         ? runtime.own(ports.gate(agent, pod, runtime.probes(), security, metrics))

@@ -42,6 +42,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Real agents that campaign for an application. Unless a test sets another TTL, it is longer than the test
@@ -322,6 +324,25 @@ final class LeaderGateTest {
 
         awaitState(b, "leading");
         assertThat(ask(connect(a.route()), "hello")).isEqualTo("b");
+        awaitState(a, "standby");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"not-ready, '', left-workload", "agent-of, shared, ''"})
+    void anIsolatedLeaderHandsOverAndReturnsAsAStandby(String file, String usual, String isolated)
+            throws Exception {
+        startCluster(1, Map.of());
+        Path files = Files.createDirectory(folder.resolve("pod"));
+        Files.writeString(files.resolve("candidate"), "true");
+        Files.writeString(files.resolve(file), usual);
+        Pod a = leader(Map.of(Setting.POD_FILES, files.toString()));
+        Pod b = successor(0);
+
+        Files.writeString(files.resolve(file), isolated);
+        awaitState(b, "leading");
+        awaitState(a, "unavailable");
+        Files.writeString(files.resolve(file), usual);
+
         awaitState(a, "standby");
     }
 

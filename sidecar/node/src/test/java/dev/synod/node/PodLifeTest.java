@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import dev.synod.claim.Standing;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.GetGroupRequest;
 import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.GroupServiceGrpc;
+import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.node.settings.Setting;
+import dev.synod.spec.inject.PodFilesVolume;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -62,6 +65,7 @@ final class PodLifeTest {
         private final Path files;
         private final List<Integer> granted = new ArrayList<>();
         private final List<String> warnings = new ArrayList<>();
+        private final List<Integer> stopped = new ArrayList<>();
         private final HoldLines client;
         private AgentNode agent;
 
@@ -93,6 +97,15 @@ final class PodLifeTest {
 
         void become(Standing standing) throws IOException {
             write(standing);
+            awaitStanding(standing);
+        }
+
+        void leaveWorkload() throws IOException {
+            Files.writeString(files.resolve("not-ready"), PodFilesVolume.LEFT_WORKLOAD);
+            awaitStanding(Standing.COPY);
+        }
+
+        private void awaitStanding(Standing standing) {
             until(() -> CompletableFuture.supplyAsync(agent.api().common().standing()::current, agent.loop())
                     .get() == standing);
         }
@@ -103,6 +116,8 @@ final class PodLifeTest {
             for (JsonObject line = client.next(); !line.has("pong"); line = client.next()) {
                 if (line.has("granted")) {
                     granted.add(line.getAsJsonObject("granted").get("id").getAsInt());
+                } else if (line.has("stop")) {
+                    stopped.add(line.getAsJsonObject("stop").get("id").getAsInt());
                 } else if (line.has("warning")) {
                     warnings.add(line.getAsJsonObject("warning").get("message").getAsString());
                 }
@@ -165,6 +180,53 @@ final class PodLifeTest {
 
         until(() -> !copy.work().isEmpty());
         later.agent.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aPodThatHasLeftItsWorkloadHandsOverWhenItsWorkHasEnded(Kind kind) throws Exception {
+        Pod isolated = new Pod("isolated", Standing.READY, kind);
+        until(() -> isolated.work().size() == (kind == Kind.SHARD ? 2 : 1));
+        List<Integer> work = isolated.work();
+        Pod remaining = new Pod("remaining", Standing.READY, kind);
+
+        isolated.leaveWorkload();
+        until(() -> kind == Kind.RUN || isolated.stopped.containsAll(work));
+        assertThat(remaining.work()).isEmpty();
+        for (int id : work) {
+            isolated.client.send("{'drop':{'id':%s,'outcome':'JOB_OUTCOME_SUCCEEDED'}}".formatted(id));
+        }
+        isolated.client.hold(WORK + 3, kind.hold);
+        until(() -> remaining.work().size() == work.size());
+        assertThat(isolated.work()).isEqualTo(work);
+
+        pods.remove(remaining);
+        remaining.client.close();
+        isolated.become(Standing.READY);
+
+        until(() -> isolated.work().size() > work.size());
+        remaining.agent.close();
+    }
+
+    private int waiting() {
+        return ElectionServiceGrpc.newBlockingStub(member.channel)
+                .listCandidates(ListCandidatesRequest.newBuilder().setName("e").build()).getElection()
+                .getCandidatesCount();
+    }
+
+    @Test
+    void aCandidateLeavesTheQueueWhileItsPodHasLeftItsWorkload() throws Exception {
+        Pod leader = new Pod("leader", Standing.READY, Kind.LEADERSHIP);
+        until(() -> !leader.work().isEmpty());
+        Pod standby = new Pod("standby", Standing.READY, Kind.LEADERSHIP);
+        until(() -> waiting() == 1);
+
+        standby.leaveWorkload();
+        until(() -> waiting() == 0);
+        standby.become(Standing.READY);
+
+        until(() -> waiting() == 1);
+        assertThat(standby.stopped).isEmpty();
     }
 
     @ParameterizedTest

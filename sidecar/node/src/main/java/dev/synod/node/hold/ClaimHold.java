@@ -20,6 +20,7 @@ final class ClaimHold extends Hold implements ClaimOwner {
     private long token;
     private boolean isOver;
     private boolean isDropped;
+    private boolean isSignalled;
 
     ClaimHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner) {
         super(stream, client, request, owner);
@@ -89,6 +90,18 @@ final class ClaimHold extends Hold implements ClaimOwner {
     @Override
     public void lost(String cause) {
         lose(ClaimCalls.cause(cause), "");
+    }
+
+    /** The client keeps the leadership until it has ended its work, and drops the hold. */
+    @Override
+    public void resignRequested() {
+        if (!isSignalled && !isOver) {
+            isSignalled = true;
+            stream.send(HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder()
+                    .setId(request.getId()).setReason("MOVED")
+                    .setMessage(
+                            subject() + " moves, because this pod has left its workload or lost a label")));
+        }
     }
 
     @Override

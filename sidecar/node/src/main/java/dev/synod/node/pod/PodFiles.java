@@ -1,5 +1,6 @@
 package dev.synod.node.pod;
 
+import dev.synod.spec.inject.PodFilesVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,18 +9,24 @@ import java.nio.file.Path;
  * What the downward API shows of this pod. Only users who may change the pod can change it, whereas every pod
  * can reach the agent's probe port.
  *
- * @param isCopy whether it lacks the label of its injection, as a pod from {@code kubectl debug} does
+ * @param isCopy whether it lacks a label of its injection, as a pod from {@code kubectl debug} does
  * @param handover the annotation {@code synod.dev/handover}; each new value asks a leader to hand over
  * @param isReady whether it lacks the annotation {@code synod.dev/not-ready}
+ * @param hasLeftWorkload whether that annotation says that other pods take over its work
  * @param isLeader whether it has the label {@code synod.dev/leader}
  */
-public record PodFiles(boolean isCopy, String handover, boolean isReady, boolean isLeader) {
+public record PodFiles(boolean isCopy, String handover, boolean isReady, boolean hasLeftWorkload,
+        boolean isLeader) {
     /** For a sidecar without these files. */
-    static final PodFiles NONE = new PodFiles(false, "", true, false);
+    static final PodFiles NONE = new PodFiles(false, "", true, false, false);
 
     static PodFiles read(Path folder) throws IOException {
-        return new PodFiles(Files.readString(folder.resolve("candidate")).isBlank(),
-                optional(folder.resolve("handover")), optional(folder.resolve("not-ready")).isBlank(),
+        Path agentOf = folder.resolve(PodFilesVolume.AGENT_OF_FILE);
+        boolean isCopy = Files.readString(folder.resolve("candidate")).isBlank()
+                || Files.exists(agentOf) && Files.readString(agentOf).isBlank();
+        String mark = optional(folder.resolve(PodFilesVolume.NOT_READY_FILE)).strip();
+        return new PodFiles(isCopy, optional(folder.resolve("handover")), mark.isEmpty(),
+                mark.equals(PodFilesVolume.LEFT_WORKLOAD),
                 !optional(folder.resolve("leader")).isBlank());
     }
 

@@ -3,6 +3,7 @@ package dev.synod.node.pod;
 import dev.synod.claim.PodStanding;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
+import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
@@ -18,14 +19,18 @@ import org.slf4j.LoggerFactory;
 public final class PodObserver {
     private static final Logger LOG = LoggerFactory.getLogger(PodObserver.class);
     private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final String LEFT_WORKLOAD = """
+            this pod has left its workload, so it hands its leaderships, jobs and shards to the pods that \
+            remain there. To undo that, give it the labels that the workload selects; without a running \
+            operator, also remove its annotation synod.dev/not-ready""";
 
-    private final PodStanding standing;
+    private final CommonApi api;
     private final ScheduledExecutorService loop;
     private volatile PodFiles files = PodFiles.NONE;
     private boolean wereRead = true;
 
-    private PodObserver(PodStanding standing, ScheduledExecutorService loop) {
-        this.standing = standing;
+    private PodObserver(CommonApi api, ScheduledExecutorService loop) {
+        this.api = api;
         this.loop = loop;
     }
 
@@ -36,9 +41,9 @@ public final class PodObserver {
      * @param every repeats a task on a thread that may block
      * @throws StartException if the files cannot be read, because the pod may then be a copy
      */
-    public static PodObserver start(Settings settings, PodStanding standing, ScheduledExecutorService loop,
+    public static PodObserver start(Settings settings, CommonApi api, ScheduledExecutorService loop,
             BiConsumer<Duration, Runnable> every) throws StartException {
-        var observer = new PodObserver(standing, loop);
+        var observer = new PodObserver(api, loop);
         Path folder = settings.path(Setting.POD_FILES);
         if (folder == null) {
             return observer;
@@ -80,7 +85,16 @@ public final class PodObserver {
         if (current.isCopy() && !files.isCopy()) {
             LOG.warn(PodStanding.OF_COPY);
         }
-        var _ = Uncaught.after(loop, 0, () -> standing.observe(current.isCopy(), current.isReady()));
+        if (current.hasLeftWorkload() && !files.hasLeftWorkload()) {
+            LOG.warn(LEFT_WORKLOAD);
+        } else if (files.hasLeftWorkload() && !current.hasLeftWorkload()) {
+            LOG.info("this pod takes work again: it is back in its workload, or no other pod remains there");
+        }
+        var _ = Uncaught.after(loop, 0, () -> {
+            api.standing().observe(current.isCopy(), current.isReady());
+            api.standing().leftWorkload(current.hasLeftWorkload());
+            api.standingChanged();
+        });
         files = current;
     }
 }

@@ -35,6 +35,7 @@ public final class CommonApi {
     private final HealthReport health = new HealthReport();
     private final ServerTransportFilter filter;
     private final PodStanding standing = new PodStanding(System::nanoTime);
+    private final CopyCheck copyCheck = new CopyCheck(standing);
 
     /**
      * Creates the common part of an API.
@@ -78,7 +79,12 @@ public final class CommonApi {
 
     /** The service of elections, in which a copy of a pod cannot campaign. */
     public ServerServiceDefinition withoutCopies(ServerServiceDefinition elections) {
-        return ServerInterceptors.intercept(elections, new CopyCheck(standing));
+        return ServerInterceptors.intercept(elections, copyCheck);
+    }
+
+    /** Passes a change of the {@link #standing} to the open campaigns. Call it on the event loop. */
+    public void standingChanged() {
+        copyCheck.standingChanged();
     }
 
     /** The audit log of all front ends. */

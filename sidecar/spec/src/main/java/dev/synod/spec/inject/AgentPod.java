@@ -21,7 +21,7 @@ public final class AgentPod {
     public static final String PROBES_PORT = "synod-probes";
 
     /** An annotation from the webhook: a digest of the agent as it was written. */
-    private static final String INJECTED = "synod.dev/injected";
+    public static final String INJECTED = "synod.dev/injected";
     static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String STARTUP_URL = "SYNOD_STARTUP_URL";
     /** Not SYNOD_POD_ADDRESS, which would change the address that clients of ZooKeeper have. */

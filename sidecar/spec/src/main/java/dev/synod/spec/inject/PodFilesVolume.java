@@ -10,6 +10,13 @@ public final class PodFilesVolume {
     /** The operator gives this annotation to a pod that is not ready. */
     public static final String NOT_READY = "synod.dev/not-ready";
     public static final String NOT_READY_FILE = "not-ready";
+    /**
+     * The value of {@link #NOT_READY} in a pod that has left its workload, and must hand its work over. An
+     * agent of release 0.9.0 only sees that its pod is not ready, and so lets the others go first.
+     */
+    public static final String LEFT_WORKLOAD = "left-workload";
+    /** With a gate, the file that shows the label {@link AgentPod#AGENT_OF}. */
+    public static final String AGENT_OF_FILE = "agent-of";
 
     private static final String VARIABLE = "SYNOD_POD_FILES";
     private static final String FOLDER = "/etc/synod/pod";
@@ -27,6 +34,7 @@ public final class PodFilesVolume {
         List<Object> files = new ArrayList<>();
         files.add(file(ORIGINAL, "labels", hasGate ? LeaderInjection.CANDIDATE : AgentPod.AGENT_OF));
         if (hasGate) {
+            files.add(file(AGENT_OF_FILE, "labels", AgentPod.AGENT_OF));
             files.add(file("leader", "labels", LeaderInjection.LEADER));
             files.add(file("handover", "annotations", LeaderInjection.HANDOVER));
         }

@@ -85,7 +85,8 @@ final class LeaderInjectionTest {
                 .containsExactly("synod-leader 7405", "synod-route 7407", "synod-link 7408",
                         "synod-leader-2 7415", "synod-route-2 7417");
         assertThat(Fields.named(Fields.list(pod.get("spec"), "volumes"), "synod-pod")).asString()
-                .contains("labels['synod.dev/candidate']", "annotations['synod.dev/handover']");
+                .contains("labels['synod.dev/candidate']", "labels['synod.dev/agent-of']",
+                        "annotations['synod.dev/handover']");
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** The examples of the README keep their workers through good and bad rollouts, and beside a copy. */
+/** The examples of the README keep their workers through good and bad rollouts, copies and isolations. */
 @Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -136,6 +136,37 @@ final class StandingScenario extends InstalledScenario {
 
     @Test
     @Order(4)
+    void isolatedPodsHandTheirWorkToThoseThatRemain() {
+        String first = " -o jsonpath={.items[0].metadata.name}";
+        String web = type(KUBECTL + "get pods -l app=web,synod.dev/leader=true" + first);
+        String shop = type(KUBECTL + "get pods -l app=shop" + first);
+        String orders = type(KUBECTL + "get pods -l app=orders" + first);
+        List<String> isolated = List.of(web, shop, orders);
+
+        type(KUBECTL + "label pod %s app-".formatted(String.join(" ", isolated)));
+
+        isolated.forEach(
+                pod -> awaitSuccess(KUBECTL + "events --for pod/%s | grep LeftWorkload".formatted(pod)));
+        isolated.forEach(
+                pod -> awaitSuccess(KUBECTL + "logs %s -c synod | grep 'left its workload'".formatted(pod)));
+        awaitSuccess(SHOW + " | grep -E '^%s +leaving +0 '".formatted(orders));
+        awaitRollouts();
+        assertThat(allHaveWorkers().lines().filter(line -> line.contains("succeeded")).findFirst())
+                .hasValueSatisfying(newest -> assertThat(newest).doesNotContain(shop));
+        assertThat(type(KUBECTL + "get --raw /api/v1/namespaces/platform/services/web:80/proxy/"))
+                .startsWith("web-").doesNotContain(web);
+
+        type(KUBECTL + "scale deployment/orders --replicas=0");
+        awaitSuccess(SHOW + " | grep -E '^%s +\\w+ +4 '".formatted(orders));
+        awaitSuccess(KUBECTL + "events --for pod/%s | grep TakesWork".formatted(orders));
+
+        type(KUBECTL + "scale deployment/orders --replicas=2");
+        type(KUBECTL + "delete pod " + String.join(" ", isolated));
+        awaitRollouts();
+    }
+
+    @Test
+    @Order(5)
     void aDebugCopyGetsShardsOnlyWithTheLabelOfItsOriginal() {
         String original = type(KUBECTL + "get pods -l app=orders -o jsonpath={.items[0].metadata.name}");
         type(KUBECTL + """
