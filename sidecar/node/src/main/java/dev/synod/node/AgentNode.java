@@ -110,7 +110,8 @@ public final class AgentNode implements Running {
                 () -> ports.areOpen() && firstStart.isOver(agent.wasAnswered()),
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
                 campaign == null ? leading : campaign.withNotice(leading));
-        probes.workBy(new WorkRoute(settings, agent.common().standing().probe()));
+        probes.workBy(new WorkRoute(settings, agent.common().standing().probe(),
+                () -> agent.connected() ? "" : agent.whyNotConnected()));
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
         AtomicBoolean resigning = new AtomicBoolean();
         if (jobs != null || campaign != null) {

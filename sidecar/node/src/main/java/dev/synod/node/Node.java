@@ -148,7 +148,10 @@ public final class Node implements Running {
             var probes = new Probes(runtime.probes().next(), loop,
                     () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
                     () -> ports.areOpen() && ready.getAsBoolean(), metrics, served.probeRoutes());
-            probes.workBy(new WorkRoute(settings, api.common().standing().probe()));
+            probes.workBy(new WorkRoute(settings, api.common().standing().probe(),
+                    () -> ready.getAsBoolean()
+                            ? ""
+                            : "this member has no leader, is behind, or is stopping"));
             ports.probes(new ProbeServer(probes), runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
                     served, security);

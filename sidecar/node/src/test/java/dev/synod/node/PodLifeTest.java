@@ -265,6 +265,14 @@ final class PodLifeTest {
     }
 
     @Test
+    void theProbeForWorkSaysThatNoMemberAnswers() throws Exception {
+        try (AgentNode agent = member.agent(Map.of(Setting.MEMBERS, "127.0.0.1:1"));
+                Socket socket = Kubelet.send(agent.ports().ofProbes(), "GET /healthz/work")) {
+            assertThat(Kubelet.answer(socket)).contains(" 503 ", "this agent reaches no member");
+        }
+    }
+
+    @Test
     void theProbeForWorkPassesOnlyAfterASuccessAndThenAlsoAfterARestartWithoutMembers() throws Exception {
         Pod pod = new Pod("pod", Standing.NOT_READY, Kind.SHARD);
         assertThat(pod.probe("?seconds=1")).contains(" 400 ", "?seconds=5 to");

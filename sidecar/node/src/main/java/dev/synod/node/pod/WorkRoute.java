@@ -8,6 +8,7 @@ import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,12 +19,18 @@ public final class WorkRoute implements Probes.Work {
     private static final int SECONDS_MAX = 3_600;
 
     private final WorkProbe probe;
+    private final Supplier<String> outage;
     private final Milestone passed;
 
-    /** Creates the route of a sidecar. */
-    public WorkRoute(Settings settings, WorkProbe probe) {
+    /**
+     * Creates the route of a sidecar.
+     *
+     * @param outage why the sidecar cannot serve its application; empty while it can
+     */
+    public WorkRoute(Settings settings, WorkProbe probe, Supplier<String> outage) {
         Path started = settings.path(Setting.STARTED_FILE);
         this.probe = probe;
+        this.outage = outage;
         this.passed = new Milestone(started == null ? null : Path.of(started + ".work"), "for its work");
     }
 
@@ -42,6 +49,11 @@ public final class WorkRoute implements Probes.Work {
             return ProbeAnswer.text(400, "the query is invalid; allowed: ?seconds=5 to ?seconds=3600");
         }
         String problem = probe.ask(TimeUnit.SECONDS.toNanos(seconds));
-        return passed.isOver(problem.isEmpty()) ? PASSED : ProbeAnswer.text(503, "not ready: " + problem);
+        if (passed.isOver(problem.isEmpty())) {
+            return PASSED;
+        }
+        // In an outage, the application can neither join nor work, and nobody should look for a bug in it.
+        String cause = outage.get();
+        return ProbeAnswer.text(503, "not ready: " + (cause.isEmpty() ? problem : cause));
     }
 }
