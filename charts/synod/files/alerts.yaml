@@ -340,6 +340,26 @@ groups:
         annotations:
           summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, although a replica could."
           runbook_url: docs/operate/alerts.md#synodshardunowned
+      - alert: SynodShardUnserved
+        expr: max by (namespace, synod_dev_cluster, group_namespace, group_name) (synod_group_unserved_shards) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, because no replica may take them."
+          runbook_url: docs/operate/alerts.md#synodshardunserved
+      # Nothing remains of a group without replicas. Its series also end without a leader, and when it loses its name.
+      - alert: SynodGroupGone
+        expr: |-
+          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+            max_over_time(synod_group_shards{group_name!="", state="running"}[1h]))
+          unless on (namespace, synod_dev_cluster, group_namespace, group_name) synod_group_replicas
+          and on (namespace, synod_dev_cluster) synod_groups
+          unless on (namespace, synod_dev_cluster) synod_group_replicas{group_name=""}
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group {{ $labels.group_namespace }}/{{ $labels.group_name }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has lost all its replicas, so nobody runs its shards."
+          runbook_url: docs/operate/alerts.md#synodgroupgone
       # One failure is shown for a minute. The range covers the time in which a shard tries another replica.
       - alert: SynodShardFailing
         expr: |-

@@ -283,6 +283,26 @@ SynodShardUnowned:
     # All replicas are gone.
     - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 8 8 stale', 'synod_groups{MEMBER} 1 1 0x40']
     - ['synod_group_shards{MEMBER, group_name="a", state="starting"} 8 8 stale', 'synod_group_shards{MEMBER, group_name="b", state="starting"} _ _ 8 8 stale']
+SynodShardUnserved:
+  fires:
+    - ['synod_group_unserved_shards{MEMBER, group_name="orders"} 4']
+  silent:
+    # A rollout without a surge.
+    - ['synod_group_unserved_shards{MEMBER, group_name="orders"} 4 4 stale']
+SynodGroupGone:
+  fires:
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale', 'synod_groups{MEMBER} 1 0x40']
+  silent:
+    # A rollout with Recreate.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale _ 8x40', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale _ 2x40', 'synod_groups{MEMBER} 1 0 0 1x40']
+    # Another member leads.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{PEER, group_name="orders"} _ 2x40', 'synod_groups{PEER} _ 1x40']
+    # No member leads.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_groups{MEMBER} 1 stale']
+    # The group is now among those without a name.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER} _ 2x40', 'synod_groups{MEMBER} 501']
+    # A group that only lists its replicas.
+    - ['synod_group_replicas{MEMBER, group_name="web"} 2 stale', 'synod_groups{MEMBER} 1 0x40']
 SynodShardFailing:
   fires:
     - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1']

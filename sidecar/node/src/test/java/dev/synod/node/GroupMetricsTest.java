@@ -91,10 +91,23 @@ final class GroupMetricsTest {
             assertThat(seriesWith(member, "state=\"running\"} 1")).containsOnly("synod_groups 1.0",
                     "synod_group_replicas{orders,shop} 1.0", "synod_group_shards{orders,shop,running} 1.0",
                     "synod_group_shards{orders,shop,unclaimed} 2.0",
-                    "synod_group_shards{orders,shop,no_capacity} 5.0");
+                    "synod_group_shards{orders,shop,no_capacity} 5.0",
+                    "synod_group_unserved_shards{orders,shop} 5.0");
 
             reply(member, new Command.CloseSession(session));
             assertThat(seriesWith(member, "synod_groups 0")).hasSize(1);
+        }
+    }
+
+    @Test
+    void theUnusedNumbersOfAGroupWithOneShardForEachReplicaAreNotUnserved() throws Exception {
+        try (var cluster = new Cluster(folder, 1)) {
+            Node member = cluster.nodes.get(cluster.awaitLeader());
+            store(member, 1, "shop/ids", 8, 1);
+
+            assertThat(seriesWith(member, "no_capacity"))
+                    .contains("synod_group_shards{ids,shop,no_capacity} 7.0")
+                    .noneMatch(line -> line.contains("unserved"));
         }
     }
 

@@ -58,6 +58,7 @@ final class MetricsDocumentTest {
             int leader = cluster.awaitLeader();
             JobMetricsTest.storeStoppingJob(cluster, leader);
             Node member = cluster.nodes.get(leader);
+            GroupMetricsTest.store(member, 1, "shop/limited", 8, 2);
             GroupMetricsTest.storeCrashing(member);
             member.metrics().ofLog(() -> 0);
             try (AgentNode agent = AgentNode.start(

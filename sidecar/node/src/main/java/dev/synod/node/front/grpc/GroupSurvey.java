@@ -2,6 +2,7 @@ package dev.synod.node.front.grpc;
 
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ReplicaState;
 import dev.synod.coordination.v1.ShardSet;
 import dev.synod.coordination.v1.ShardState;
 import dev.synod.node.front.grpc.Survey.Gauge;
@@ -23,6 +24,8 @@ final class GroupSurvey implements Survey.Pass {
     private static final Gauge SHARDS = new Gauge("synod_group_shards", "shards of a group, by state");
     private static final Gauge CRASHING =
             new Gauge("synod_group_crashing_shard", "the lowest shard of a group whose owners keep dying");
+    private static final Gauge UNSERVED = new Gauge("synod_group_unserved_shards",
+            "shards that no replica may take, unless the group only numbers its replicas");
 
     private static final int SLICE_GROUPS = 16;
     /** A slice ends when it has read this many replicas and shards. */
@@ -70,11 +73,26 @@ final class GroupSurvey implements Survey.Pass {
         ShardState worst = group.getExceptionsCount() == 0
                 ? ShardState.SHARD_STATE_RUNNING
                 : group.getExceptions(0).getState();
-        for (Sample left : named.offer(group.getName(), WELL.contains(worst), 0, series(group))) {
+        boolean isWell = WELL.contains(worst) && unserved(group) == 0;
+        for (Sample left : named.offer(group.getName(), isWell, 0, series(group))) {
             String state = left.labels().get("state");
             unnamed.merge(new Series(left.gauge(), state == null ? UNNAMED : UNNAMED.add("state", state)),
                     left.value(), Double::sum);
         }
+    }
+
+    /** With one shard for each replica, the others are numbers that are not in use, and no work waits. */
+    private static int unserved(Group group) {
+        List<GroupReplica> takers = group.getReplicasList().stream()
+                .filter(replica -> replica.getShardCount() == group.getShards()
+                        && replica.getState() != ReplicaState.REPLICA_STATE_LEAVING)
+                .toList();
+        if (!takers.isEmpty() && takers.stream().allMatch(replica -> replica.getMaxShards() == 1)) {
+            return 0;
+        }
+        return group.getExceptionsList().stream()
+                .filter(set -> set.getState() == ShardState.SHARD_STATE_NO_CAPACITY)
+                .mapToInt(ShardSet::getShardsCount).sum();
     }
 
     private static List<Sample> series(Group group) {
@@ -89,6 +107,9 @@ final class GroupSurvey implements Survey.Pass {
                 samples.add(new Sample(CRASHING, labels, set.getShards(0)));
             }
             running -= set.getShardsCount();
+        }
+        if (unserved(group) > 0) {
+            samples.add(new Sample(UNSERVED, labels, unserved(group)));
         }
         if (group.getShards() > 0) {
             samples.add(shards(labels, ShardState.SHARD_STATE_RUNNING, running));
