@@ -101,7 +101,8 @@ const (
 	ShardState_SHARD_STATE_STUCK ShardState = 5
 	// It has no owner, because work under another number of shards has not ended yet.
 	ShardState_SHARD_STATE_RESHARDING ShardState = 6
-	// Its work has recently failed at its owner. It starts again after a pause.
+	// Its work has recently failed at its owner. It starts again after a pause, and keeps this state for
+	// a minute after that; see recovered_shards.
 	ShardState_SHARD_STATE_FAILING ShardState = 7
 	// It has no owner, although a replica should take it. This lasts only a moment, unless replicas have an obstacle.
 	ShardState_SHARD_STATE_UNCLAIMED ShardState = 8
@@ -375,9 +376,16 @@ type GroupReplica struct {
 	// Why it takes fewer shards than other replicas, for people; empty if it takes its share.
 	Obstacle string `protobuf:"bytes,15,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
 	// What the sidecars of other replicas need for their plan. The format is internal.
-	Details       []byte `protobuf:"bytes,16,opt,name=details,proto3" json:"details,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Details []byte `protobuf:"bytes,16,opt,name=details,proto3" json:"details,omitempty"`
+	// The greatest number of owners in a row that have died soon after they started one of its shards. Since release
+	// 0.10.0.
+	Crashes int32 `protobuf:"varint,17,opt,name=crashes,proto3" json:"crashes,omitempty"`
+	// The longest backoff among its shards that wait because of such deaths; unset if none waits.
+	CrashBackoff *durationpb.Duration `protobuf:"bytes,18,opt,name=crash_backoff,json=crashBackoff,proto3" json:"crash_backoff,omitempty"`
+	// Those of failed_shards whose work runs again at this replica, and has succeeded. Since release 0.10.0.
+	RecoveredShards []int32 `protobuf:"varint,19,rep,packed,name=recovered_shards,json=recoveredShards,proto3" json:"recovered_shards,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *GroupReplica) Reset() {
@@ -522,6 +530,27 @@ func (x *GroupReplica) GetDetails() []byte {
 	return nil
 }
 
+func (x *GroupReplica) GetCrashes() int32 {
+	if x != nil {
+		return x.Crashes
+	}
+	return 0
+}
+
+func (x *GroupReplica) GetCrashBackoff() *durationpb.Duration {
+	if x != nil {
+		return x.CrashBackoff
+	}
+	return nil
+}
+
+func (x *GroupReplica) GetRecoveredShards() []int32 {
+	if x != nil {
+		return x.RecoveredShards
+	}
+	return nil
+}
+
 // Shards with the same state.
 type ShardSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -597,7 +626,7 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\breplicas\x18\x03 \x03(\v2#.synod.coordination.v1.GroupReplicaR\breplicas\x12?\n" +
 	"\n" +
 	"exceptions\x18\x04 \x03(\v2\x1f.synod.coordination.v1.ShardSetR\n" +
-	"exceptions\"\x96\x04\n" +
+	"exceptions\"\x9b\x05\n" +
 	"\fGroupReplica\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x14\n" +
@@ -617,7 +646,10 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x10uses_shard_count\x18\r \x01(\bR\x0eusesShardCount\x12#\n" +
 	"\rjoin_revision\x18\x0e \x01(\x03R\fjoinRevision\x12\x1a\n" +
 	"\bobstacle\x18\x0f \x01(\tR\bobstacle\x12\x18\n" +
-	"\adetails\x18\x10 \x01(\fR\adetails\"[\n" +
+	"\adetails\x18\x10 \x01(\fR\adetails\x12\x18\n" +
+	"\acrashes\x18\x11 \x01(\x05R\acrashes\x12>\n" +
+	"\rcrash_backoff\x18\x12 \x01(\v2\x19.google.protobuf.DurationR\fcrashBackoff\x12)\n" +
+	"\x10recovered_shards\x18\x13 \x03(\x05R\x0frecoveredShards\"[\n" +
 	"\bShardSet\x127\n" +
 	"\x05state\x18\x01 \x01(\x0e2!.synod.coordination.v1.ShardStateR\x05state\x12\x16\n" +
 	"\x06shards\x18\x02 \x03(\x05R\x06shards*\x96\x01\n" +
@@ -672,12 +704,13 @@ var file_synod_coordination_v1_group_proto_depIdxs = []int32{
 	4, // 3: synod.coordination.v1.Group.replicas:type_name -> synod.coordination.v1.GroupReplica
 	5, // 4: synod.coordination.v1.Group.exceptions:type_name -> synod.coordination.v1.ShardSet
 	0, // 5: synod.coordination.v1.GroupReplica.state:type_name -> synod.coordination.v1.ReplicaState
-	1, // 6: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
-	7, // [7:7] is the sub-list for method output_type
-	7, // [7:7] is the sub-list for method input_type
-	7, // [7:7] is the sub-list for extension type_name
-	7, // [7:7] is the sub-list for extension extendee
-	0, // [0:7] is the sub-list for field type_name
+	6, // 6: synod.coordination.v1.GroupReplica.crash_backoff:type_name -> google.protobuf.Duration
+	1, // 7: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
+	8, // [8:8] is the sub-list for method output_type
+	8, // [8:8] is the sub-list for method input_type
+	8, // [8:8] is the sub-list for extension type_name
+	8, // [8:8] is the sub-list for extension extendee
+	0, // [0:8] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_group_proto_init() }

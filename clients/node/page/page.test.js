@@ -71,6 +71,7 @@ test("a group shows owners, a move that is stuck, and another number of shards, 
   runs.push(...groups.slice(1).map((group) => group.run(() => allowed)));
 
   await shows("#groups tr", /2 runningstuck.*from deaf-0 to deaf-1.*ignores the signal.*deaf-2 wants 8 shards/);
+  await shows("#groups tr", "the work at deaf-0 ignores the signal for a moveNext step: restart that pod");
   assert.doesNotMatch(await page.textContent("main"), /_synod-group/);
   const left = groups.map((group) => group.leave());
   end();
@@ -84,7 +85,7 @@ test("markup in the name of a client stays text", async () => {
   await assert.rejects(hostile.runDue("markup-job", RARELY, {}, () => Promise.reject(MARKUP)));
   const body = JSON.stringify({ namespace: "shop", name: "markup-job", action: "JOB_ACTION_PAUSE", by: "<b>ann</b>" });
   assert.ok((await fetch(`http://${sidecar.httpEndpoint}/v1/JobService/ControlJob`, { method: "POST", body })).ok);
-  await shows("#jobs tr", `paused by <b>ann</b>${MARKUP}`);
+  await shows("#jobs tr", `paused by <b>ann</b>Next step: run job resume${MARKUP}`);
   const group = hostile.group("markup-group", { shards: 1 });
   const running = group.run(() => Promise.reject(MARKUP));
   await shows("#groups tr", `shard 0: ${MARKUP}`);

@@ -1,5 +1,6 @@
 package dev.synod.cli.group;
 
+import static dev.synod.cli.group.Diagnosis.name;
 import static java.util.stream.Collectors.joining;
 
 import dev.synod.admin.output.Printable;
@@ -10,7 +11,6 @@ import dev.synod.cli.values.Values;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.ShardSet;
-import dev.synod.coordination.v1.ShardState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
@@ -53,7 +53,7 @@ public final class GroupViews {
 
     private static String summary(Group group) {
         StringJoiner parts = new StringJoiner(", ").setEmptyValue("ok");
-        group.getExceptionsList().forEach(set -> parts.add(set.getShardsCount() + " " + state(set)));
+        group.getExceptionsList().forEach(set -> parts.add(set.getShardsCount() + " " + shown(group, set)));
         long others = group.getReplicasList().stream().filter(replica -> !isInForce(group, replica)).count();
         if (others > 0) {
             parts.add("%s %s another number of shards".formatted(others,
@@ -84,9 +84,15 @@ public final class GroupViews {
         text.append(replicas(group, withValues));
         if (group.getExceptionsCount() > 0) {
             Table exceptions = new Table("state", "shards", "reason");
-            group.getExceptionsList()
-                    .forEach(set -> exceptions.row(state(set), ranges(set.getShardsList()), reason(set)));
-            text.append('\n').append(exceptions);
+            var steps = new StringBuilder();
+            for (ShardSet set : group.getExceptionsList()) {
+                Diagnosis diagnosis = Diagnosis.of(group, set);
+                exceptions.row(shown(group, set), ranges(set.getShardsList()), diagnosis.cause());
+                if (!diagnosis.nextStep().isEmpty()) {
+                    steps.append("next step for %s: %s\n".formatted(state(set), diagnosis.nextStep()));
+                }
+            }
+            text.append('\n').append(exceptions).append(steps.isEmpty() ? "" : "\n" + steps);
         }
         List<Move> moves = moves(group);
         if (!moves.isEmpty()) {
@@ -100,6 +106,19 @@ public final class GroupViews {
                         .map(note -> Printable.line(name(replica) + ": " + note) + "\n"))
                 .collect(joining());
         return text + (notes.isEmpty() ? "" : "\n" + notes);
+    }
+
+    /** One sentence for each state of shards that needs attention, with its cause and the next step. */
+    public static List<String> problems(Group group) {
+        List<String> problems = new ArrayList<>();
+        for (ShardSet set : group.getExceptionsList()) {
+            Diagnosis diagnosis = Diagnosis.of(group, set);
+            if (!diagnosis.nextStep().isEmpty()) {
+                problems.add("%s %s: %s. Next step: %s".formatted(shards(set.getShardsList()), state(set),
+                        diagnosis.cause(), diagnosis.nextStep()));
+            }
+        }
+        return problems;
     }
 
     private static Table replicas(Group group, boolean withValues) {
@@ -141,24 +160,6 @@ public final class GroupViews {
                     .formatted(shards(replica.getFailedShardsList()), replica.getError()));
         }
         return notes;
-    }
-
-    private static String reason(ShardSet set) {
-        ShardState state = set.getState();
-        return switch (state) {
-            case SHARD_STATE_NO_CAPACITY -> "no owner: no replica can take more shards";
-            case SHARD_STATE_MOVING -> "the next owner waits until the work has ended";
-            case SHARD_STATE_STARTING ->
-                    "no owner: the replicas wait for each other, or for one that restarts";
-            case SHARD_STATE_STUCK -> "the work ignores the signal for a move; end it, or restart its pod";
-            case SHARD_STATE_RESHARDING ->
-                    "no owner: the number of shards changes, or waits for its replicas";
-            case SHARD_STATE_FAILING -> "the work has failed, and has not run for a minute since";
-            case SHARD_STATE_UNCLAIMED ->
-                    "no owner, although a replica should take it; if this lasts, read its log";
-            case SHARD_STATE_CRASHING -> "its last owners have died soon after it started, so it pauses";
-            default -> "";
-        };
     }
 
     private static List<Move> moves(Group group) {
@@ -206,14 +207,23 @@ public final class GroupViews {
                 .with("shards", group.getShards())
                 .with("replicas", group.getReplicasList().stream()
                         .map(replica -> tree(group, replica, withValues).fields()).toList())
-                .with("exceptions", group.getExceptionsList().stream().map(set -> new Tree()
-                        .with("state", state(set))
-                        .with("shards", set.getShardsList())
-                        .with("reason", reason(set)).fields()).toList())
+                .with("exceptions",
+                        group.getExceptionsList().stream().map(set -> tree(group, set).fields()).toList())
                 .with("moves", moves(group).stream().map(move -> new Tree()
                         .with("from", move.from == null ? null : name(move.from))
                         .with("to", name(move.to))
                         .with("shards", move.shards).fields()).toList());
+    }
+
+    private static Tree tree(Group group, ShardSet set) {
+        Diagnosis diagnosis = Diagnosis.of(group, set);
+        return new Tree()
+                .with("state", state(set))
+                .with("shards", set.getShardsList())
+                .with("recoveredShards", Diagnosis.recovered(group, set))
+                .with("reason", diagnosis.cause())
+                .with("replicas", diagnosis.replicas().stream().map(Diagnosis::name).toList())
+                .with("nextStep", diagnosis.nextStep());
     }
 
     private static Tree tree(Group group, GroupReplica replica, boolean withValues) {
@@ -229,15 +239,17 @@ public final class GroupViews {
                 .with("error", replica.getError())
                 .with("obstacle", replica.getObstacle())
                 .with("stuckShards", replica.getStuckShardsList())
+                .with("crashes", replica.getCrashes())
                 .with("joinRevision", replica.getJoinRevision());
-    }
-
-    private static String name(GroupReplica replica) {
-        return replica.getIdentity().isEmpty() ? replica.getId() : replica.getIdentity();
     }
 
     private static String state(GroupReplica replica) {
         return Claims.word(replica.getState(), "REPLICA_STATE_");
+    }
+
+    /** The state for people, who would read "failing" as an outage that continues. */
+    private static String shown(Group group, ShardSet set) {
+        return Diagnosis.recovered(group, set).size() == set.getShardsCount() ? "recovered" : state(set);
     }
 
     private static String state(ShardSet set) {

@@ -1,13 +1,17 @@
 package dev.synod.cli.kubectl;
 
+import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Table;
 import dev.synod.cli.command.Spans;
+import dev.synod.cli.overview.OverviewViews;
+import dev.synod.coordination.v1.GetOverviewResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +37,7 @@ public final class ClusterStatusCommand implements Callable<Integer> {
             Set.of("Progressing", "Degraded", "Reconciling", "Stalled", "ReconciliationPaused", "Hibernated");
     /** The operator writes the status at least every ten minutes. */
     private static final Duration MAINTAINED = Duration.ofMinutes(15);
+    private static final int PROBLEMS_MAX = 10;
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -49,6 +54,9 @@ public final class ClusterStatusCommand implements Callable<Integer> {
         }
         attention(cluster);
         Output.text(spec, text.toString());
+        if (cluster.is("Available")) {
+            Output.text(spec, work(cluster));
+        }
         return (cluster.isReady() && !isOutdated(cluster) ? ExitStatus.OK : ExitStatus.NO).status();
     }
 
@@ -124,6 +132,22 @@ public final class ClusterStatusCommand implements Callable<Integer> {
                 .forEach(member -> notes.put(member.text("name"),
                         note(member.text("name"), member.text("message"))));
         text.append(notes.isEmpty() ? "" : "\n").append(String.join("", notes.values()));
+    }
+
+    /** The groups and jobs that need attention. Only members know them, so this needs an exec. */
+    private static String work(Cluster cluster) {
+        List<String> lines;
+        try (var source = new PodSource(cluster, "")) {
+            GetOverviewResponse overview = source.read();
+            List<String> problems = OverviewViews.problems(overview.getGroupsList(), overview.getJobsList());
+            lines = new ArrayList<>(problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX)));
+            if (lines.size() < problems.size() || overview.getMoreGroups() || overview.getMoreJobs()) {
+                lines.add("this list is incomplete; see kubectl synod groups and kubectl synod jobs");
+            }
+        } catch (CommandException e) {
+            lines = List.of(Printable.line("groups and jobs were not checked: " + e.getMessage()));
+        }
+        return lines.isEmpty() ? "" : "\n" + String.join("\n", lines) + "\n";
     }
 
     private static String note(String subject, String message) {

@@ -7,7 +7,6 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.group.GroupViews;
-import dev.synod.cli.job.JobViews;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.overview.OverviewViews;
 import dev.synod.cli.overview.PageOptions;
@@ -67,6 +66,13 @@ public abstract class OverviewCommand implements Callable<Integer> {
         if (!overview.getConfirmed()) {
             throw new CommandException(ExitStatus.UNAVAILABLE,
                     "no quorum confirmed this list, so it may be outdated; see kubectl synod status");
+        }
+    }
+
+    /** On standard error, so that scripts can still read the table. */
+    final void explain(OutputOption output, List<String> problems) {
+        if (output.format() == Format.TABLE) {
+            problems.forEach(Notices.of(spec));
         }
     }
 
@@ -130,8 +136,10 @@ public abstract class OverviewCommand implements Callable<Integer> {
             }
             GetOverviewResponse overview = source.read();
             List<Job> jobs = overview.getJobsList();
-            print(output, overview, "job", jobs.stream().map(job -> JobViews.tree(job).fields()).toList(),
+            print(output, overview, "job",
+                    jobs.stream().map(job -> OverviewViews.jobTree(job).fields()).toList(),
                     () -> OverviewViews.jobTable(jobs, runsMax), overview.getMoreJobs(), "there is no job");
+            explain(output, OverviewViews.problems(List.of(), jobs));
         }
     }
 
@@ -165,6 +173,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
                                     .collect(Collectors.joining("\n"))
                             : OverviewViews.groupTable(groups),
                     overview.getMoreGroups(), "there is no group");
+            explain(output, withDetails ? List.of() : OverviewViews.problems(groups, List.of()));
         }
     }
 

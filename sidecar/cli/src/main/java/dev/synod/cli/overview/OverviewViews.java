@@ -2,10 +2,12 @@ package dev.synod.cli.overview;
 
 import static java.util.stream.Collectors.joining;
 
+import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.group.GroupViews;
+import dev.synod.cli.job.JobDiagnosis;
 import dev.synod.cli.job.JobViews;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.coordination.v1.Claimant;
@@ -20,6 +22,7 @@ import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.coordination.v1.Session;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -54,6 +57,23 @@ public final class OverviewViews {
         Table table = new Table(JobViews.columns("synod-namespace", "job"));
         jobs.forEach(job -> JobViews.addRows(table, cells(job.getSpec().getName()), job, runsMax));
         return table.toString();
+    }
+
+    /** A job with its diagnosis, for JSON, YAML and the live page. */
+    public static Tree jobTree(Job job) {
+        JobDiagnosis diagnosis = JobDiagnosis.of(job).orElse(new JobDiagnosis("", ""));
+        return JobViews.tree(job).with("reason", diagnosis.cause()).with("nextStep", diagnosis.nextStep());
+    }
+
+    /** One sentence for each job, and for each state of shards, that needs attention. */
+    public static List<String> problems(List<Group> groups, List<Job> jobs) {
+        List<String> problems = new ArrayList<>();
+        groups.forEach(group -> GroupViews.problems(group)
+                .forEach(problem -> problems.add("group %s: %s".formatted(group.getName(), problem))));
+        jobs.forEach(job -> JobDiagnosis.of(job).ifPresent(it -> problems
+                .add("job %s: %s. Next step: %s".formatted(job.getSpec().getName(), it.cause(),
+                        it.nextStep()))));
+        return problems.stream().map(Printable::line).toList();
     }
 
     /** The table of groups. */
@@ -121,7 +141,7 @@ public final class OverviewViews {
                 .with("moreLocks", overview.getMoreLocks())
                 .with("elections", trees(overview.getElectionsList()))
                 .with("moreElections", overview.getMoreElections())
-                .with("jobs", each(overview.getJobsList(), JobViews::tree))
+                .with("jobs", each(overview.getJobsList(), OverviewViews::jobTree))
                 .with("moreJobs", overview.getMoreJobs())
                 .with("groups", groupTrees(overview.getGroupsList()))
                 .with("moreGroups", overview.getMoreGroups())

@@ -19,11 +19,12 @@
  *   durationMillis: number | null, attempt: number, fencingToken: number, triggeredBy: string | null,
  *   error: string }} Run
  * @typedef {{ name: string, schedule: string, zone: string, state: string, next: string | null, runs: Run[],
- *   pausedBy: string | null, triggeredBy: string | null, repeat: string | null }} Job
+ *   pausedBy: string | null, triggeredBy: string | null, repeat: string | null, reason: string,
+ *   nextStep: string }} Job
  * @typedef {{ id: string, identity: string, state: string, shards: number[], shardCount: number,
- *   shardCountInForce: boolean, stuckShards: number[], error: string }} Replica
+ *   shardCountInForce: boolean, stuckShards: number[], obstacle: string, error: string }} Replica
  * @typedef {{ name: string, shards: number, replicas: Replica[],
- *   exceptions: { state: string, shards: number[], reason: string }[],
+ *   exceptions: { state: string, shards: number[], recoveredShards: number[], reason: string, nextStep: string }[],
  *   moves: { from: string | null, to: string, shards: number[] }[] }} Group
  * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
  *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
@@ -53,7 +54,7 @@ const CAUSES = {
 
 /** Other outcomes of runs, and states of jobs and shards, are red. @type {Record<string, string>} */
 const COLOURS = { succeeded: "green", running: "blue", missed: "amber", paused: "amber", stopped: "amber",
-  skipped: "amber", moving: "blue", starting: "blue", resharding: "amber", "no-capacity": "amber" };
+  skipped: "amber", moving: "blue", starting: "blue", resharding: "amber", "no-capacity": "amber", recovered: "green" };
 const CLOCK = new Intl.DateTimeFormat("en-GB", {
   day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });
 
@@ -183,9 +184,14 @@ function outcome(run) {
 /** A line that is cut if it is long, and whole in its tooltip. @param {string} text */
 const remark = (text) => Object.assign(element("div", "faint remark", text), { title: printable(text) });
 
+/** Why a job or a shard does not run, and what to do. @param {{ reason: string, nextStep: string }} problem */
+const diagnosis = ({ reason, nextStep }) =>
+  [reason, nextStep && `Next step: ${nextStep}`].flatMap((text) => (text ? [element("div", "faint", text)] : []));
+
 /** What people have asked for, and why the last run did not succeed. @param {Job} job */
-function jobNotes({ pausedBy, triggeredBy, repeat, runs }) {
-  return [pausedBy && `paused by ${pausedBy}`, triggeredBy && `a trigger by ${triggeredBy} waits`, runs[0]?.error,
+function jobNotes({ triggeredBy, repeat, runs, reason }) {
+  const error = runs[0]?.error ?? "";
+  return [triggeredBy && `a trigger by ${triggeredBy} waits`, reason.includes(error) ? "" : error,
     repeat && `repeats at ${CLOCK.format(new Date(repeat))}`].flatMap((note) => (note ? [remark(note)] : []));
 }
 
@@ -207,7 +213,7 @@ function jobRow(job) {
   return element("tr", "",
     element("td", "", element("div", "", name(job.name), ...(job.state === "ok" ? [] : [" ", badge(job.state)])),
       element("div", "faint", job.schedule, ["", "UTC"].includes(job.zone) ? "" : ` (${job.zone})`),
-      ...jobNotes(job)),
+      ...diagnosis(job), ...jobNotes(job)),
     element("td", "",
       ...(job.next && !job.pausedBy ? [moment(job.next), element("div", "faint", distance(job.next))] : [])),
     element("td", "faint", ...(runs.length ? runs.map((run) => moment(run.planned)) : ["none yet"])),
@@ -231,9 +237,9 @@ function firstLines(items, lines) {
 }
 
 /** @param {Replica} replica */
-const replicaNotes = ({ shardCount, shardCountInForce, stuckShards, error }) => [
+const replicaNotes = ({ shardCount, shardCountInForce, stuckShards, obstacle, error }) => [
   shardCountInForce ? "" : `wants ${shardCount} shards, which is not the number in force`,
-  stuckShards.length ? `ignores the signal for ${ranges(stuckShards)}` : "", error].filter(Boolean);
+  stuckShards.length ? `ignores the signal for ${ranges(stuckShards)}` : "", obstacle, error].filter(Boolean);
 
 /** @param {Replica} replica */
 function replicaLines(replica) {
@@ -248,6 +254,10 @@ function replicaLines(replica) {
 /** @param {number} count @param {string} word */
 const counted = (count, word) => `${number(count)} ${word}${count === 1 ? "" : "s"}`;
 
+/** Shards keep the state "failing" for a minute after they work again. @param {Group["exceptions"][0]} set */
+const stateOf = ({ state, shards, recoveredShards }) =>
+  (recoveredShards.length === shards.length ? "recovered" : state);
+
 /** @param {Group} group */
 function groupRow({ name: stored, shards, replicas, exceptions, moves }) {
   const running = exceptions.reduce((rest, set) => rest - set.shards.length, shards);
@@ -257,14 +267,14 @@ function groupRow({ name: stored, shards, replicas, exceptions, moves }) {
       element("div", "faint", `${counted(replicas.length, "replica")}, ${counted(shards, "shard")}`)),
     element("td", "", ...(running ? [element("div", "", element("span", "chip green", `${running} running`))] : []),
       ...exceptions.flatMap((set) => [
-        Object.assign(element("div", "remark", badge(set.state), ranges(set.shards)), { title: ranges(set.shards) }),
-        element("div", "faint", set.reason)]),
+        Object.assign(element("div", "remark", badge(stateOf(set)), ranges(set.shards)), { title: ranges(set.shards) }),
+        ...diagnosis(set)]),
       ...firstLines(moves, (move) =>
         [remark(`${ranges(move.shards)}: ${move.from === null ? "" : `from ${move.from} `}to ${move.to}`)])),
     element("td", "", ...firstLines(replicas.toSorted((one, other) => noted(other) - noted(one)), replicaLines)));
 }
 
-const isWell = (/** @type {Group} */ group) => group.exceptions.every(({ state }) => state in COLOURS);
+const isWell = (/** @type {Group} */ group) => group.exceptions.every((set) => stateOf(set) in COLOURS);
 
 /** @param {Session} session @param {Map<number, number>} holds @param {Map<number, number>} waits */
 function sessionRow({ sessionId, identity, ttlMillis, labels }, holds, waits) {

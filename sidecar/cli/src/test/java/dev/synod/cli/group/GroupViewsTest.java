@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.TextFormat;
 import dev.synod.coordination.v1.Group;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class GroupViewsTest {
     @Test
@@ -36,11 +38,18 @@ final class GroupViewsTest {
                 3        new      0      -    -            -
 
                 STATE        SHARDS  REASON
-                unclaimed    8       no owner, although a replica should take it; if this lasts, read its log
-                failing      3       the work has failed, and has not run for a minute since
-                stuck        7       the work ignores the signal for a move; end it, or restart its pod
-                moving       6       the next owner waits until the work has ended
-                no-capacity  9-11    no owner: no replica can take more shards
+                unclaimed    8       no owner, although web-1 should take more
+                failing      3       the work has failed at web-1 (shard 3: no paper), and is retried with a
+                                     backoff of up to a minute
+                stuck        7       the work at web-0 ignores the signal for a move
+                moving       6       the next owner waits until the work has ended at web-0
+                no-capacity  9-11    no owner: max_shards is reached at web-0, web-1
+
+                next step for unclaimed: if this lasts, read the log of that pod: it may be frozen, or its
+                    requests are refused
+                next step for failing: read the log of that pod; if a new version fails, undo its rollout
+                next step for stuck: restart that pod, and make the work end when it gets the signal
+                next step for no-capacity: add replicas, or raise max_shards
 
                 FROM   TO     SHARDS
                 web-0  web-1  6-7
@@ -50,5 +59,46 @@ final class GroupViewsTest {
                 3: it wants 16 shards, and gets none while 12 are in force;
                    the number that most ready replicas ask for counts
                 """);
+    }
+
+    private static Group groupWith(String state, String first, String second)
+            throws TextFormat.ParseException {
+        return TextFormat.parse("""
+                name: "orders" shards: 4
+                replicas {identity: "web-0" shard_count: 4 %s}
+                replicas {identity: "web-1" %s}
+                exceptions {state: SHARD_STATE_%s shards: 2}
+                """.formatted(first, second, state), Group.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "CRASHING | shards: 2 crashes: 3 crash_backoff {seconds: 10} | '' | 3 own.*web-0, up to 10s.*logs",
+        "CRASHING | shards: 2 | '' | several owners .* current attempt is at web-0",
+        "FAILING | shards: 2 failed_shards: 2 | failed_shards: 2 | failed at web-0 .* check its data",
+        "UNCLAIMED | obstacle: 'it hangs' | '' | web-0: it hangs.* read the log",
+        "STARTING | state: REPLICA_STATE_STARTING | '' | web-0 just joined.* keep restarting",
+        "STARTING | '' | '' | return_within.* kubectl get pods",
+        "RESHARDING | '' | shard_count: 2 uses_shard_count: true | not ended at web-1.* restart that pod",
+        "NO_CAPACITY | state: REPLICA_STATE_LEAVING obstacle: 'a copy' | '' | web-0: a copy.* start a"})
+    void aShardThatDoesNotRunHasItsPodItsCauseAndTheNextStep(String state, String first, String second,
+            String pattern) throws TextFormat.ParseException {
+        assertThat(GroupViews.problems(groupWith(state, first, second))).singleElement().asString()
+                .containsPattern(pattern);
+    }
+
+    @Test
+    void aShardThatWorksAgainIsShownAsRecoveredAndKeepsItsStateForScripts() throws TextFormat.ParseException {
+        Group group = groupWith("FAILING", "shards: 2 failed_shards: 2 recovered_shards: 2", "");
+
+        assertThat(GroupViews.text(group, false)).containsPattern("state +1 recovered\n")
+                .containsPattern("recovered +2 +the work runs again at web-0").doesNotContain("next step");
+        assertThat(GroupViews.tree(group, false).fields().toString()).contains("state=failing");
+    }
+
+    @Test
+    void aMoveAndUnusedNumbersNeedNoAttention() throws TextFormat.ParseException {
+        assertThat(GroupViews.problems(groupWith("MOVING", "shards: 2", ""))).isEmpty();
+        assertThat(GroupViews.problems(groupWith("NO_CAPACITY", "max_shards: 1", ""))).isEmpty();
     }
 }

@@ -125,6 +125,29 @@ final class PluginTest {
     }
 
     @Test
+    void statusNamesTheGroupsAndJobsThatNeedAttentionAndStillSucceeds() throws IOException {
+        feed("orders-2", true);
+
+        Run run = run("status");
+
+        assertThat(run.status()).isZero();
+        assertThat(run.out()).doesNotContain("\033")
+                .containsPattern("\ngroup team/orders: shard 7 unclaimed: .* a\\?\\[2J.* Next step: .*log")
+                .containsPattern(
+                        "\njob team/billing/report: a run was interrupted at a.* Next step: .*trigger");
+    }
+
+    @Test
+    void statusSaysSoIfItMayNotReadGroupsAndJobs() throws IOException {
+        write("exec---stdin", FORBIDDEN);
+
+        Run run = run("status");
+
+        assertThat(run.status()).isZero();
+        assertThat(run.out()).contains("a quorum responds", "groups and jobs were not checked: ");
+    }
+
+    @Test
     void aHibernatedClusterAndARestoredOneDoNotLookBroken() throws IOException {
         write("cluster", CLUSTER.replace("status: 'True'", "status: 'False'").replace("'Degraded'",
                 "'Hibernated', status: 'True', reason: 'Hibernated'}, {type: 'Degraded'"));
@@ -149,10 +172,11 @@ final class PluginTest {
 
     @Test
     void everyCallHasTheOptionsOfTheUser() throws IOException {
+        feed("orders-2", true);
         assertThat(run("-n", "shop", "--context", "test", "--as", "ann", "status", "--kubeconfig", "a b",
                 "--as-group=a,b", "--as-group", "c").status()).isZero();
 
-        assertThat(calls("")).hasSize(2).allSatisfy(
+        assertThat(calls("")).hasSize(4).allSatisfy(
                 call -> assertThat(call).contains("--kubeconfig=a b", "--context=test", "--namespace=shop",
                         "--as=ann --as-group=a,b --as-group=c"));
     }
@@ -327,6 +351,7 @@ final class PluginTest {
                 .containsPattern("unknown +web-1 +4.0 s");
         assertThat(run("jobs", "-o", "json").out()).contains("\"name\": \"team/billing/report\"",
                 "\"durationMillis\": 4000");
+        assertThat(run("jobs").err()).contains("job team/billing/report: a run was interrupted");
         assertThat(run("jobs", "--runs", "0").status()).isEqualTo(64);
     }
 
@@ -338,6 +363,7 @@ final class PluginTest {
                 SYNOD-NAMESPACE GROUP REPLICAS SHARDS EACH STATE
                 team orders 1 8 2 1 unclaimed
                 """);
+        assertThat(run("groups").err()).contains("group team/orders: shard 7 unclaimed", "Next step: ");
         assertThat(run("groups", "--details").out()).containsPattern("a\\?\\[2J\\?\\?b .* 0-1\n")
                 .containsPattern("unclaimed +7 +no owner").doesNotContain("VALUE");
         assertThat(run("groups", "-o", "json").out()).contains("\"name\": \"team/orders\"")
@@ -393,7 +419,7 @@ final class PluginTest {
                 CLUSTER.replace("health: 'Healthy'", "health: 'Healthy', message: 'the disk is slow'"));
         printing("get-pods", "{items: []}");
         assertThat(run("status").out())
-                .endsWith("\n\norders-0: the disk is slow\norders-2: the disk is slow\n");
+                .contains("\n\norders-0: the disk is slow\norders-2: the disk is slow\n\n");
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class GroupMessages {
         ReplicaDetails details = record.details();
         if (details != null) {
             message.setObstacle(details.hindrance())
-                    .setDetails(ByteString.copyFrom(details.encode().array()));
+                    .setDetails(ByteString.copyFrom(details.encode().array())).setCrashes(details.crashes());
         }
         replica.held().stream().forEach(message::addShards);
         replica.awaited().stream().forEach(message::addAwaitedShards);

@@ -1,0 +1,177 @@
+package dev.synod.cli.group;
+
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toSet;
+
+import dev.synod.cli.command.Spans;
+import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ReplicaState;
+import dev.synod.coordination.v1.ShardSet;
+import dev.synod.coordination.v1.ShardState;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Why the shards of one state do not simply run. All views of groups show these sentences.
+ *
+ * @param replicas the replicas that cause this state, or at which a person should look
+ * @param nextStep empty if nothing needs to be done
+ */
+record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
+    private static final int NAMES_MAX = 3;
+
+    static Diagnosis of(Group group, ShardSet set) {
+        List<GroupReplica> owners = owners(group, Set.copyOf(set.getShardsList()));
+        return switch (set.getState()) {
+            case SHARD_STATE_MOVING -> new Diagnosis(owners,
+                    "the next owner waits until the work has ended at " + names(owners), "");
+            case SHARD_STATE_STUCK -> new Diagnosis(owners,
+                    "the work at %s ignores the signal for a move".formatted(names(owners)),
+                    "restart that pod, and make the work end when it gets the signal");
+            case SHARD_STATE_FAILING -> failing(group, set);
+            case SHARD_STATE_CRASHING -> crashing(owners);
+            case SHARD_STATE_STARTING -> starting(group);
+            case SHARD_STATE_RESHARDING -> resharding(group);
+            case SHARD_STATE_UNCLAIMED -> unclaimed(group);
+            case SHARD_STATE_NO_CAPACITY -> noCapacity(group);
+            default -> new Diagnosis(owners, "this release of synodctl does not know the state",
+                    "use the release of the members");
+        };
+    }
+
+    /** The shards of a set that have failed, but work again. They keep their state for a minute. */
+    static List<Integer> recovered(Group group, ShardSet set) {
+        if (set.getState() != ShardState.SHARD_STATE_FAILING) {
+            return List.of();
+        }
+        Set<Integer> recovered = group.getReplicasList().stream()
+                .flatMap(replica -> replica.getRecoveredShardsList().stream()).collect(toSet());
+        return set.getShardsList().stream().filter(recovered::contains).toList();
+    }
+
+    private static Diagnosis failing(Group group, ShardSet set) {
+        List<Integer> recovered = recovered(group, set);
+        Set<Integer> shards = new HashSet<>(set.getShardsList());
+        if (recovered.size() == shards.size()) {
+            List<GroupReplica> owners = owners(group, shards);
+            return new Diagnosis(owners,
+                    "the work runs again at %s, after a failure in the last minute".formatted(names(owners)),
+                    "");
+        }
+        recovered.forEach(shards::remove);
+        List<GroupReplica> owners = owners(group, shards);
+        boolean failsAtSeveral = group.getReplicasList().stream()
+                .flatMap(replica -> replica.getFailedShardsList().stream()).filter(shards::contains)
+                .count() > shards.size();
+        return new Diagnosis(owners,
+                "the work has failed at %s%s, and is retried with a backoff of up to a minute%s".formatted(
+                        names(owners), owners.isEmpty() ? "" : " (" + owners.getFirst().getError() + ")",
+                        recovered.isEmpty() ? "" : "; recovered so far: " + recovered.size()),
+                failsAtSeveral
+                        ? "it fails at several replicas, so check its data and the services that it uses"
+                        : "read the log of that pod; if a new version fails, undo its rollout");
+    }
+
+    /** A member before release 0.10.0 reports neither the deaths nor the backoff. */
+    private static Diagnosis crashing(List<GroupReplica> owners) {
+        int crashes = owners.stream().mapToInt(GroupReplica::getCrashes).max().orElse(0);
+        long seconds = owners.stream().mapToLong(it -> it.getCrashBackoff().getSeconds()).max().orElse(0);
+        String attempt = seconds > 0
+                ? "the next attempt is at %s, up to %s after the last death".formatted(names(owners),
+                        Spans.text(Duration.ofSeconds(seconds)))
+                : "the current attempt is at " + names(owners);
+        return new Diagnosis(owners,
+                "%s owners in a row have died soon after the work started; %s"
+                        .formatted(crashes > 0 ? crashes : "several", attempt),
+                """
+                        run kubectl logs --previous for the pods that have restarted, and check the data of \
+                        these shards and the memory limit""");
+    }
+
+    private static Diagnosis starting(Group group) {
+        List<GroupReplica> starting =
+                those(group, replica -> replica.getState() == ReplicaState.REPLICA_STATE_STARTING);
+        return starting.isEmpty()
+                ? new Diagnosis(starting, "no owner: the replicas wait for one that has gone (return_within)",
+                        "if this lasts, find the pod that is missing or not ready, with kubectl get pods")
+                : new Diagnosis(starting,
+                        "no owner: %s just joined, and the first replicas wait 3 s for the others"
+                                .formatted(names(starting)),
+                        "if this lasts, the pods keep restarting; run kubectl logs --previous");
+    }
+
+    private static Diagnosis resharding(Group group) {
+        List<GroupReplica> old = those(group,
+                replica -> replica.getShardCount() != group.getShards() && replica.getUsesShardCount());
+        return old.isEmpty()
+                ? new Diagnosis(old,
+                        "no owner: no replica asks for %s shards, but the vote of one that has gone counts"
+                                .formatted(group.getShards()),
+                        "wait 30 s, until that vote has expired")
+                : new Diagnosis(old,
+                        "no owner: work under another number of shards has not ended at " + names(old),
+                        "if this lasts, restart that pod");
+    }
+
+    private static Diagnosis unclaimed(Group group) {
+        List<GroupReplica> hindered = those(group, replica -> !replica.getObstacle().isEmpty());
+        if (!hindered.isEmpty()) {
+            return new Diagnosis(hindered, "no owner; " + firstObstacle(hindered),
+                    "if this lasts, read the log of that pod, or add replicas");
+        }
+        List<GroupReplica> takers = takers(group);
+        int fewest = takers.stream().mapToInt(GroupReplica::getShardsCount).min().orElse(0);
+        List<GroupReplica> next = takers.stream().filter(it -> it.getShardsCount() == fewest).toList();
+        return new Diagnosis(next, "no owner, although %s should take more".formatted(names(next)),
+                "if this lasts, read the log of that pod: it may be frozen, or its requests are refused");
+    }
+
+    private static Diagnosis noCapacity(Group group) {
+        List<GroupReplica> takers = takers(group);
+        if (takers.isEmpty()) {
+            List<GroupReplica> hindered = those(group, replica -> !replica.getObstacle().isEmpty());
+            return new Diagnosis(group.getReplicasList(), "no owner; " + (hindered.isEmpty()
+                    ? "only replicas that leave remain: " + names(group.getReplicasList())
+                    : firstObstacle(hindered)), "start a replica");
+        }
+        boolean areNumbers = takers.stream().allMatch(replica -> replica.getMaxShards() == 1);
+        return new Diagnosis(takers, "no owner: max_shards is reached at " + names(takers),
+                areNumbers ? "" : "add replicas, or raise max_shards");
+    }
+
+    private static String firstObstacle(List<GroupReplica> hindered) {
+        return name(hindered.getFirst()) + ": " + hindered.getFirst().getObstacle();
+    }
+
+    private static List<GroupReplica> owners(Group group, Set<Integer> shards) {
+        return those(group, replica -> replica.getShardCount() == group.getShards()
+                && !Collections.disjoint(shards, replica.getShardsList()));
+    }
+
+    private static List<GroupReplica> takers(Group group) {
+        return those(group, replica -> replica.getShardCount() == group.getShards()
+                && replica.getState() != ReplicaState.REPLICA_STATE_LEAVING);
+    }
+
+    private static List<GroupReplica> those(Group group, Predicate<GroupReplica> wanted) {
+        return group.getReplicasList().stream().filter(wanted).toList();
+    }
+
+    private static String names(List<GroupReplica> replicas) {
+        String first = replicas.stream().limit(NAMES_MAX).map(Diagnosis::name).collect(joining(", "));
+        if (replicas.size() > NAMES_MAX) {
+            return "%s and %s more".formatted(first, replicas.size() - NAMES_MAX);
+        }
+        return replicas.isEmpty() ? "a replica" : first;
+    }
+
+    /** The identity of a replica is the name of its pod, unless its client sets another one. */
+    static String name(GroupReplica replica) {
+        return replica.getIdentity().isEmpty() ? replica.getId() : replica.getIdentity();
+    }
+}
