@@ -20,11 +20,12 @@ import java.util.function.LongSupplier;
 public final class PodStanding {
     /** How long a pod is not ready before its first trial. */
     public static final long TRIAL_AFTER_NANOS = 60_000_000_000L;
-    /** What a copy tells its user. */
+    /** What a copy, or a pod that has left its workload, tells its user. */
     public static final String OF_COPY = """
-            this pod gets no leadership, run or shard, because it lacks the labels of Synod, as a copy from \
-            kubectl debug does. To allow that, give it the labels synod.dev/agent-of and \
-            synod.dev/candidate of its original, as far as that has them""";
+            this pod gets no leadership, run or shard, because it has left its workload, or lacks the \
+            labels of Synod, as a copy from kubectl debug does. To allow that, give it the labels that its \
+            workload selects; a copy needs synod.dev/agent-of and synod.dev/candidate of its original, as \
+            far as that has them""";
 
     private static final long FIRST_BACKOFF_NANOS = 10_000_000_000L;
     private static final long BACKOFF_NANOS_MAX = 300_000_000_000L;

@@ -132,7 +132,11 @@ final class Crashes {
 
     /** How long the owner of a shard waits before it starts the block. */
     long backoffNanos(int shard) {
-        int doublings = counts[shard] - BACKOFF_FROM;
+        return backoffNanos(shard, counts[shard]);
+    }
+
+    static long backoffNanos(int shard, int count) {
+        int doublings = Math.min(count, COUNT_MAX) - BACKOFF_FROM;
         return doublings < 0
                 ? 0
                 : (FIRST_BACKOFF_NANOS << doublings)

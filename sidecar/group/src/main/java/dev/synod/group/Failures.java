@@ -56,6 +56,13 @@ final class Failures {
         return (BitSet) failed.clone();
     }
 
+    /** The failed shards whose work has succeeded since. */
+    BitSet recovered() {
+        BitSet recovered = failed();
+        recovered.and(working);
+        return recovered;
+    }
+
     BitSet lent() {
         return (BitSet) lent.clone();
     }

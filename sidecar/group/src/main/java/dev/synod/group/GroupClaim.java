@@ -429,7 +429,7 @@ public final class GroupClaim {
                 failures.lent(), crashes.suspects(own), crashes.highest(own), absences.followed(),
                 returnSeconds(), List.copyOf(reserved.keySet()),
                 new Appendix(outlook == null || outlook.seesAppendix, crashes.delayed(shards.running()),
-                        List.copyOf(reserved.values())));
+                        List.copyOf(reserved.values()), failures.recovered()));
     }
 
     /** Shards wait neither for a copy, nor for a crash loop. */

@@ -73,8 +73,9 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
      * @param isSeen false while its member hides the appendix, so that it plans without it
      * @param delayed its own and the free shards that are in backoff, because their earlier owners have died
      * @param reserved the shards that wait for each absent identity; empty if the record has no room for them
+     * @param recovered those of its failed shards whose work has succeeded since; only people need that
      */
-    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved) {}
+    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved, BitSet recovered) {}
 
     ReplicaDetails with(@Nullable Appendix other) {
         return new ReplicaDetails(seesDetails, standing, health, obstacle, limit, lent, suspects, crashes,
@@ -93,6 +94,14 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
             crashing.or(appendix.delayed);
         }
         return crashing;
+    }
+
+    /** The longest backoff that its delayed shards can have; 0 if it has none. */
+    public long backoffNanos() {
+        return appendix == null
+                ? 0
+                : appendix.delayed.stream().mapToLong(shard -> Crashes.backoffNanos(shard, crashes)).max()
+                        .orElse(0);
     }
 
     /** The shards that wait for the absent identity with this index; empty if they are unknown. */
@@ -117,7 +126,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
             case READY -> "";
             case NOT_READY -> "its pod is not ready, so it takes only the shards that no ready pod can take";
             case ON_TRIAL -> "its pod is not ready, so it gets one shard on trial";
-            case COPY -> "its pod is a copy, as from kubectl debug, and gets no shards";
+            case COPY -> "its pod is a copy or has left its workload, so it gets no shards";
         };
     }
 
@@ -142,6 +151,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
             ReplicaRecord.writeShards(out, appendix.delayed);
             out.writeByte(appendix.reserved.size());
             appendix.reserved.forEach(shards -> ReplicaRecord.writeShards(out, shards));
+            ReplicaRecord.writeShards(out, appendix.recovered);
         }
         return Bytes.of(out.toArray());
     }
@@ -168,7 +178,8 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         return in.remaining() == 0
                 ? null
                 : new Appendix(in.readBoolean(), ReplicaRecord.readShards(in, count),
-                        readList(in, () -> ReplicaRecord.readShards(in, count)));
+                        readList(in, () -> ReplicaRecord.readShards(in, count)),
+                        ReplicaRecord.readShards(in, count));
     }
 
     private static <T> List<T> readList(ByteReader in, Supplier<T> element) {

@@ -8,6 +8,7 @@ import dev.synod.group.Fleet.Start;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,23 @@ final class FailuresTest {
 
         assertThat(fleet.starts).singleElement().matches(start -> start.pod().equals("old-0"));
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RUNNING);
+    }
+
+    private BitSet recovered() {
+        Replica owner = GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst();
+        return Objects.requireNonNull(owner.details().appendix()).recovered();
+    }
+
+    @Test
+    void aShardIsShownAsRecoveredWhenItsWorkHasSucceededAgain() {
+        fleet.settled(3, 10).getFirst().end(0, new BlockEnd.Failed("no connection"));
+
+        fleet.pass(3);
+        assertThat(recovered().stream()).isEmpty();
+        fleet.pass(10);
+        assertThat(recovered().stream()).containsExactly(0);
+        fleet.pass(60);
+        assertThat(recovered().stream()).isEmpty();
     }
 
     @Test

@@ -112,7 +112,7 @@ final class PlanTest {
                         random.below(2),
                         random.chance(0.2) ? List.of(("pod-" + random.below(8)).hashCode()) : List.of(),
                         new Appendix(random.chance(0.95), anyShards(random, count),
-                                List.of(anyShards(random, count))));
+                                List.of(anyShards(random, count)), new BitSet()));
                 Replica replica = replica(number, count, random.below(2) * random.below(6),
                         any(random, ReplicaState.SETTLED, ReplicaState.values()), anyShards(random, count),
                         details);

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaRecordTest {
@@ -25,7 +26,7 @@ final class ReplicaRecordTest {
             new ReplicaDetails(true, Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
                     BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
                     List.of(-1), new Appendix(true, BitSet.valueOf(new long[] {32}),
-                            List.of(BitSet.valueOf(new long[] {64})))));
+                            List.of(BitSet.valueOf(new long[] {64})), BitSet.valueOf(new long[] {2}))));
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -46,7 +47,14 @@ final class ReplicaRecordTest {
 
         assertThat(ReplicaRecord.decode(Bytes.of(released))).isEqualTo(DETAILED.withoutAppendix());
         assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
-                .isEqualTo(HexFormat.of().formatHex(released) + "010100000020010100000040");
+                .isEqualTo(HexFormat.of().formatHex(released) + "0101000000200101000000400100000002");
+    }
+
+    @Test
+    void theDetailsShowTheBackoffOfTheShardsThatWait() {
+        assertThat(Objects.requireNonNull(DETAILED.details()).backoffNanos())
+                .isEqualTo(Crashes.backoffNanos(5, 6)).isPositive();
+        assertThat(Objects.requireNonNull(DETAILED.withoutAppendix().details()).backoffNanos()).isZero();
     }
 
     @Test
@@ -75,7 +83,7 @@ final class ReplicaRecordTest {
 
         var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
                 Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1),
-                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all)));
+                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all));
 
         var largest =
                 new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,

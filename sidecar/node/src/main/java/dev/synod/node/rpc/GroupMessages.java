@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Durations;
 import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
@@ -58,6 +59,12 @@ public final class GroupMessages {
         if (details != null) {
             message.setObstacle(details.hindrance())
                     .setDetails(ByteString.copyFrom(details.encode().array())).setCrashes(details.crashes());
+            if (details.backoffNanos() > 0) {
+                message.setCrashBackoff(Durations.fromNanos(details.backoffNanos()));
+            }
+            if (details.appendix() != null) {
+                details.appendix().recovered().stream().forEach(message::addRecoveredShards);
+            }
         }
         replica.held().stream().forEach(message::addShards);
         replica.awaited().stream().forEach(message::addAwaitedShards);
