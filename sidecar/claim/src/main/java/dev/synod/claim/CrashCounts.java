@@ -1,7 +1,8 @@
 package dev.synod.claim;
 
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Keeps the numbers of crashes that a replica has counted until it has restarted. Otherwise a shard that ends
@@ -10,20 +11,24 @@ import java.util.Objects;
 public final class CrashCounts {
     private static final int REPLICAS_MAX = 64;
 
-    private final LinkedHashMap<String, byte[]> byReplica = new LinkedHashMap<>();
+    private final TreeMap<String, byte[]> byReplica = new TreeMap<>();
+    private final ArrayDeque<String> byAge = new ArrayDeque<>();
 
     CrashCounts() {}
 
     /** Keeps a count for each shard, and forgets the oldest replica if there are too many. */
     public void put(String replica, byte[] counts) {
-        byReplica.put(replica, counts);
+        if (byReplica.put(replica, counts) == null) {
+            byAge.add(replica);
+        }
         if (byReplica.size() > REPLICAS_MAX) {
-            byReplica.remove(byReplica.keySet().iterator().next());
+            byReplica.remove(byAge.remove());
         }
     }
 
     /** Removes the counts of a replica, and returns them; empty if there are none. */
     public byte[] take(String replica) {
+        byAge.remove(replica);
         return Objects.requireNonNullElse(byReplica.remove(replica), new byte[0]);
     }
 }

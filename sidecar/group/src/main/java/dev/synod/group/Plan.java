@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.PrimitiveIterator;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,7 @@ public final class Plan {
     private final BitSet moving = new BitSet();
 
     public Plan(GroupView view) {
-        this(view, Map.of());
+        this(view, new TreeMap<>());
     }
 
     /** @param reserved see {@link Absences#reserved}. The view may not show that yet */
@@ -318,9 +317,9 @@ public final class Plan {
         if (IntStream.of(own).anyMatch(shard -> isFairTrial(shard, share))) {
             return;
         }
-        Map<String, Long> healthyById = upwards().filter(shard -> !isTroubled(shard))
-                .mapToObj(this::idOfTarget)
-                .collect(Collectors.groupingBy(id -> id, TreeMap::new, Collectors.counting()));
+        Map<String, Long> healthyById = new TreeMap<>();
+        upwards().filter(shard -> !isTroubled(shard))
+                .forEach(shard -> healthyById.merge(idOfTarget(shard), 1L, Long::sum));
         // A shard that it has or waits for comes first, so that the choice does not change.
         Comparator<Integer> suitability = Comparator.<Integer, Boolean>comparing(it -> isFairTrial(it, share))
                 .thenComparing(it -> keepers[it] == share || waiters[it] == share)

@@ -1,7 +1,5 @@
 package dev.synod.state;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +14,8 @@ public final class GroupNames {
     public static final String REPLICA = "replica-";
 
     /** The beginning of the part of the lock of a shard, which continues with {@code COUNT-NUMBER}. */
-    private static final Pattern SHARD = Pattern.compile("shard-([1-9]\\d{0,3})-");
+    private static final String SHARD = "shard-";
+    private static final int COUNT_DIGITS_MAX = 4;
 
     /** The record of a replica is never larger. */
     public static final int RECORD_BYTES_MAX = 1_280;
@@ -48,8 +47,21 @@ public final class GroupNames {
 
     /** The number of shards that the name of a lock of a group states; 0 unless it is that of a shard. */
     public static int shardCountOf(String stored) {
-        Matcher part = SHARD.matcher(stored).region(stored.lastIndexOf('/') + 1, stored.length());
-        return part.lookingAt() ? Integer.parseInt(part.group(1)) : 0;
+        int part = stored.lastIndexOf('/') + 1;
+        int start = part + SHARD.length();
+        int end = stored.indexOf('-', start);
+        if (!stored.startsWith(SHARD, part) || end - start > COUNT_DIGITS_MAX) {
+            return 0;
+        }
+        int count = 0;
+        for (int i = start; i < end; i++) {
+            int digit = Character.digit(stored.charAt(i), 10);
+            if (digit < 0) {
+                return 0;
+            }
+            count = 10 * count + digit;
+        }
+        return count;
     }
 
     /** The names of the locks or keys of a group whose part is this word, followed by a number. */

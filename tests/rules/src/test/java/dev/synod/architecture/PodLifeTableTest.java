@@ -39,7 +39,7 @@ final class PodLifeTableTest {
                 LeaderGateTest.aPodWhoseCheckFailsHandsOverAndReturnsAsStandby
                 CandidacyTest.resignsAndTriesAgainIfItsListenerFailsToStart
                 PodJobsTest.aRunWaitsUntilTheApplicationIsReadyAndIsRetriedAfterAnError
-                StandingTest.aVersionWhoseWorkFailsNeverPassesTheProbeAndTriesOnlyOneShard
+                StandingTest.aVersionWhoseWorkFailsNeverPassesTheProbeAndTriesSingleShardsWithABackoff
             stops
                 LeaderGateTest.aStoppingAgentHandsOver
                 CandidacyTest.canBeClosedByItsOwnListener
@@ -50,7 +50,12 @@ final class PodLifeTableTest {
                 CandidacyTest.isPausedAndRestoredWithTheSameTokenWhenTheSidecarStopsResponding
                 JobCommandsTest.theLoopStopsItsCommandAndContinuesWhenItsAgentIsRestarted
                 GroupCommandsTest.whenTheAgentRestartsACommandGetsTermAndEndsBeforeItStartsAgain
-            is frozen or cut off
+            is cut off
+                LeaderGateTest.anIsolatedAgentForwardsNothingAfterTheNextGrant
+                CandidacyTest.isPausedAndRestoredWithTheSameTokenWhenTheSidecarStopsResponding
+                JobCommandsTest.aCommandThatIgnoresTermIsKilledBeforeAnotherReplicaRepeatsItsRun
+                GroupCommandsTest.commandsThatIgnoreTermAreKilledBeforeAnotherReplicaStartsTheirShards
+            is frozen
                 LeaderGateTest.anIsolatedAgentForwardsNothingAfterTheNextGrant
                 CandidacyTest.isPausedAndRestoredWithTheSameTokenWhenTheSidecarStopsResponding
                 JobCommandsTest.aCommandThatIgnoresTermIsKilledBeforeAnotherReplicaRepeatsItsRun
