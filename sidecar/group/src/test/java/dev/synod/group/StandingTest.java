@@ -242,6 +242,13 @@ final class StandingTest {
     }
 
     @Test
+    void aPodInAGroupWithoutShardsPassesTheProbe() {
+        fleet.settled(1, 0);
+
+        assertThat(probe(unready("new", 0), 8)).isEmpty();
+    }
+
+    @Test
     void aPodThatNeverGetsReadyDoesNotKeepTheOnlyShardFromItsSuccessor() {
         unready("old", 1);
         fleet.pass(600);
