@@ -32,10 +32,11 @@ public final class WorkProbe {
         if (hasPassed) {
             return "";
         }
+        // All are asked, because each remembers that it has passed.
+        List<String> problems = all.stream().map(work -> work.problem(nanos)).toList();
         String problem = all.isEmpty()
                 ? "the application has not joined a group yet"
-                : all.stream().map(work -> work.problem(nanos)).filter(text -> !text.isEmpty()).findFirst()
-                        .orElse("");
+                : problems.stream().filter(text -> !text.isEmpty()).findFirst().orElse("");
         hasPassed = problem.isEmpty();
         return problem;
     }

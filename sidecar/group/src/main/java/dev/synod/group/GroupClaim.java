@@ -66,6 +66,8 @@ public final class GroupClaim {
     private ReplicaState state = ReplicaState.STARTING;
     private Standing standing = Standing.READY;
     private boolean hasWork;
+    /** Whether its work has satisfied the probe, which may still wait for other groups of its pod. */
+    private boolean hasPassed;
     /** Whether the previous process of its pod has died with shards. */
     private boolean followsCrash;
     /** Its name in the crash counts of its pod; null before it has joined, and after it has stopped. */
@@ -146,7 +148,8 @@ public final class GroupClaim {
         if (obstacles.current() == Obstacle.NOT_ASKING || obstacles.current() == Obstacle.NO_WATCH) {
             return obstacles.current().text();
         }
-        if (!outlook.canGetTrial || (shards.hasReturned() || shards.hasRun(nanos)) && !isSilent()) {
+        hasPassed |= (shards.hasReturned() || shards.hasRun(nanos)) && !isSilent();
+        if (hasPassed || !outlook.canGetTrial) {
             return "";
         }
         return failures.lastError().isEmpty() || shards.hasRun(Timing.PROOF_NANOS)
@@ -363,20 +366,25 @@ public final class GroupClaim {
     }
 
     private void noteWork(boolean has) {
-        if (hasWork && !has) {
+        // The backoff would delay the trials of its pod in other groups.
+        if (hasWork && !has && !waitsForOtherGroups()) {
             owner.standing().lostWork();
         }
         hasWork = has;
     }
 
+    private boolean waitsForOtherGroups() {
+        return hasPassed && owner.standing().probe().isWaiting();
+    }
+
     private Standing currentStanding() {
         PodStanding pod = owner.standing();
         Standing wanted = pod.forLastingWork();
-        if (wanted != Standing.ON_TRIAL || pod.probe().isWaiting()) {
+        if (wanted != Standing.ON_TRIAL || pod.probe().isWaiting() && !hasPassed) {
             return wanted;
         }
         // Otherwise it would keep others from their turn, or pods would take turns forever.
-        boolean hasHadItsTurn = shards.hasRun(PodStanding.TRIAL_AFTER_NANOS)
+        boolean hasHadItsTurn = waitsForOtherGroups() || shards.hasRun(PodStanding.TRIAL_AFTER_NANOS)
                 || pod.hasLostReadiness() && outlook != null && !outlook.hasSpareShard;
         return hasHadItsTurn ? Standing.NOT_READY : wanted;
     }

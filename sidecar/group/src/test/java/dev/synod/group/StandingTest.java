@@ -2,8 +2,10 @@ package dev.synod.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.group.Fleet.Pod;
 import dev.synod.group.GroupOwner.Warning;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -246,6 +248,31 @@ final class StandingTest {
         fleet.settled(1, 0);
 
         assertThat(probe(unready("new", 0), 8)).isEmpty();
+    }
+
+    @Test
+    void twoPodsThatEachGetTheOnlyShardOfAnotherGroupBothPassTheProbe() {
+        var other = new Fleet();
+        var settings = new GroupSettings(1, 0, Bytes.EMPTY, new BitSet());
+        fleet.settled(1, 1);
+        other.settled(1, 1);
+        Pod first = unready("a", 1);
+        other.isReady = false;
+        Pod second = other.join("b", 1);
+
+        for (int elapsed = 0; elapsed < 30; elapsed++) {
+            if (elapsed == 3) {
+                assertThat(List.of(first, second)).allMatch(pod -> pod.blocks.size() == 1);
+                other.join("a", settings, first.standing);
+                fleet.join("b", settings, second.standing);
+            }
+            first.probe();
+            second.probe();
+            fleet.pass(1);
+            other.pass(1);
+        }
+
+        assertThat(List.of(first.probe(), second.probe())).containsOnly("");
     }
 
     @Test
