@@ -38,8 +38,10 @@ final class Absences {
         var held = new BitSet();
         view.replicas().stream().filter(replica -> !replica.isLeaving()).map(Replica::held).forEach(held::or);
         for (Replica replica : view.replicas()) {
+            // One that is no longer expected back, such as an isolated pod, has not gone.
+            Expected known = before.remove(replica.id());
             if (replica.shardCount() == shardCount && replica.isExpectedBack()) {
-                follow(replica, before.remove(replica.id()), view, held);
+                follow(replica, known, view, held);
             }
         }
         before.values().forEach(gone -> await(gone, nowNanos));

@@ -99,8 +99,11 @@ final class Promises {
 
     /** The time of promise 1. */
     static int recoverySeconds(Combination combination) {
+        // No shard waits for a pod that has left its workload, unless crashes or a rollout end others too.
+        boolean mayWait = combination.event() != Event.ISOLATION || combination.work().crashes()
+                || combination.work().hasBadVersion();
         return (combination.work().crashes() ? RECOVERY_FROM_CRASHES_SECONDS : RECOVERY_SECONDS)
-                + (combination.has(Option.RETURN_WITHIN) ? Combination.RETURN_SECONDS : 0);
+                + (mayWait && combination.has(Option.RETURN_WITHIN) ? Combination.RETURN_SECONDS : 0);
     }
 
     private void breach(Promise promise, String what) {

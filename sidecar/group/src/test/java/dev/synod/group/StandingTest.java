@@ -57,6 +57,16 @@ final class StandingTest {
     }
 
     @Test
+    void noShardWaitsForAPodThatHasLeftItsWorkload() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 600);
+        fleet.settled(3, 12).getFirst().standing.leftWorkload(true);
+
+        fleet.pass(3);
+
+        assertThat(fleet.shares()).containsExactly(0, 6, 6);
+    }
+
+    @Test
     void aPodThatIsNotReadyGetsOnlyOneShardOnTrialAndItsShareWhenItIsReady() {
         List<Pod> old = fleet.settled(2, 12);
         Pod pod = unready("new", 12);
