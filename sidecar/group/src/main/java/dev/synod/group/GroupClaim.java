@@ -140,6 +140,9 @@ public final class GroupClaim {
 
     /** See {@link dev.synod.claim.WorkProbe.Work#problem}. */
     public String problem(long nanos) {
+        if (givesShardsAway()) {
+            return ending == null ? PodStanding.OF_COPY : "the replica is leaving";
+        }
         // The wait also gives the client the time to join its other groups.
         if (outlook == null || joinedNanos == null || state == ReplicaState.STARTING
                 || session.nowNanos() - joinedNanos < Timing.PROOF_NANOS) {

@@ -70,8 +70,8 @@ final class Outlook {
         seesAppendix = own == null || own.details().appendix() != null;
         standing = share == null ? Standing.READY : share.standing;
         isPreferred = share != null && share.isPreferred();
-        canGetTrial = shardCount != 0 && share != null
-                && (view.lendsForTrials() || share.count > 0 || share.standing == Standing.NOT_READY);
+        canGetTrial = shardCount != 0 && isInForce && (share == null || view.lendsForTrials()
+                || share.count > 0 || share.standing == Standing.NOT_READY);
         hasSpareShard = plan.healthyShards() > votesInForce;
         roomForGuests = view.hasDetails() ? plan.roomForGuestsOf(id) : 0;
 

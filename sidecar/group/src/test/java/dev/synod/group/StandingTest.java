@@ -285,6 +285,24 @@ final class StandingTest {
         assertThat(List.of(first.probe(), second.probe())).containsOnly("");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatGivesItsShardsAwayDoesNotPassTheProbe(boolean isIsolated) {
+        fleet.settled(1, 4);
+        Pod pod = unready("new", 4);
+        pod.ignoresSignals = true;
+        assertThat(probe(pod, 3)).isNotEmpty();
+        assertThat(pod.blocks).hasSize(1);
+
+        if (isIsolated) {
+            pod.standing.leftWorkload(true);
+        } else {
+            pod.claim.leave();
+        }
+
+        assertThat(probe(pod, 20)).contains(isIsolated ? "has left its workload" : "is leaving");
+    }
+
     @Test
     void aPodThatNeverGetsReadyDoesNotKeepTheOnlyShardFromItsSuccessor() {
         unready("old", 1);
