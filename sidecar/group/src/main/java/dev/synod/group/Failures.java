@@ -38,6 +38,7 @@ final class Failures {
     private final BitSet failing = new BitSet();
     /** Its shards whose work has succeeded since it last failed. */
     private final BitSet working = new BitSet();
+    private final Doubts doubts = new Doubts();
     private String error = "";
     private long proofNanos = Timing.PROOF_NANOS;
     private long loanNanos = FIRST_LOAN_NANOS;
@@ -65,6 +66,10 @@ final class Failures {
 
     BitSet lent() {
         return (BitSet) lent.clone();
+    }
+
+    Doubts doubts() {
+        return doubts;
     }
 
     String error() {
@@ -110,6 +115,7 @@ final class Failures {
     /** A block has returned, or has run for {@link #proofNanos}. */
     void succeeded(int shard) {
         working.set(shard);
+        doubts.succeeded(shard);
         if (failing.get(shard)) {
             failing.clear(shard);
             failed.andNot(lent);
@@ -150,6 +156,7 @@ final class Failures {
         failed.set(shard);
         failing.set(shard);
         working.clear(shard);
+        doubts.failed(shard);
         isProven = false;
         failedNanos[shard] = nowNanos;
         error = "shard " + shard + ": " + why;
@@ -197,6 +204,7 @@ final class Failures {
                 forget(shard);
             }
         });
+        doubts.advance(now, failed);
     }
 
     private void followLoan(int shard, Outlook now) {

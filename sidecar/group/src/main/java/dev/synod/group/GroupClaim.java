@@ -151,11 +151,13 @@ public final class GroupClaim {
         if (obstacles.current() == Obstacle.NOT_ASKING || obstacles.current() == Obstacle.NO_WATCH) {
             return obstacles.current().text();
         }
-        hasPassed |= (shards.hasReturned() || shards.hasRun(nanos)) && !isSilent();
+        hasPassed |= (shards.hasReturned() || shards.hasRun(nanos)) && !isSilent()
+                && failures.doubts().isEmpty();
         if (hasPassed || !outlook.canGetTrial) {
             return "";
         }
-        return failures.lastError().isEmpty() || shards.hasRun(Timing.PROOF_NANOS)
+        boolean mayWork = failures.doubts().isEmpty() && shards.hasRun(Timing.PROOF_NANOS);
+        return failures.lastError().isEmpty() || mayWork
                 ? "no shard has worked for %s s yet".formatted(nanos / Timing.SECOND_NANOS)
                 : "its work fails: " + failures.lastError();
     }
@@ -435,12 +437,14 @@ public final class GroupClaim {
             case NOT_ASKING, NO_WATCH -> shards.started();
         };
         SortedMap<Integer, BitSet> reserved = absences.reserved();
+        boolean awaitsPass = !hasPassed && owner.standing().probe().isWaiting();
         return new ReplicaDetails(outlook == null || outlook.seesDetails, standing,
                 failures.health(own), obstacle, limit,
                 failures.lent(), crashes.suspects(own), crashes.highest(own), absences.followed(),
                 returnSeconds(), List.copyOf(reserved.keySet()),
                 new Appendix(outlook == null || outlook.seesAppendix, crashes.delayed(shards.running()),
-                        List.copyOf(reserved.values()), failures.recovered()));
+                        List.copyOf(reserved.values()), failures.recovered(),
+                        awaitsPass ? failures.doubts().retry() : GroupLock.NO_SHARD));
     }
 
     /** Shards wait neither for a copy, nor for a crash loop. */

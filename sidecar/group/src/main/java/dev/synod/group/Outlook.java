@@ -28,6 +28,8 @@ final class Outlook {
     final boolean isPreferred;
     /** Whether it would get a shard on trial, now or in its turn. */
     final boolean canGetTrial;
+    /** Whether a ready replica exists, and would hand over the shard that this one names for its trial. */
+    final boolean canRetry;
     /** Whether there are more healthy shards than ready replicas. */
     final boolean hasSpareShard;
     /** The number of further shards that it can lend. */
@@ -52,6 +54,9 @@ final class Outlook {
     final BitSet lackingSuccessor;
     /** The shards that have failed at another replica, which still holds them. */
     final BitSet failingElsewhere;
+    /** The shards that another, ready replica holds, as far as their work there fails or succeeds. */
+    final BitSet failingAtReady;
+    final BitSet workingAtReady;
     private final byte[] failuresElsewhere;
 
     /** @param reserved see {@link Absences#reserved} */
@@ -72,6 +77,7 @@ final class Outlook {
         isPreferred = share != null && share.isPreferred();
         canGetTrial = shardCount != 0 && isInForce && (share == null || view.lendsForTrials()
                 || share.count > 0 || share.standing == Standing.NOT_READY);
+        canRetry = isInForce && votesInForce > 0 && view.lendsForTrials();
         hasSpareShard = plan.healthyShards() > votesInForce;
         roomForGuests = view.hasDetails() ? plan.roomForGuestsOf(id) : 0;
 
@@ -85,6 +91,8 @@ final class Outlook {
         readyToMove = shards(count, shard -> held.get(shard) && plan.isReadyToMove(shard));
         lackingSuccessor = shards(count, plan::lacksSuccessor);
         failingElsewhere = shards(count, shard -> !held.get(shard) && plan.isFailing(shard));
+        failingAtReady = shards(count, shard -> !held.get(shard) && plan.failsAtReadyHolder(shard));
+        workingAtReady = shards(count, shard -> !held.get(shard) && plan.worksAtReadyHolder(shard));
         failuresElsewhere = new byte[shardCount];
         for (int shard = 0; shard < count; shard++) {
             failuresElsewhere[shard] = (byte) Math.min(plan.failuresElsewhere(shard, id), Byte.MAX_VALUE);

@@ -1,6 +1,7 @@
 package dev.synod.group;
 
 import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The open shards go to the replicas below their quota.
  *   <li>Shards move from replicas above their quota to those below it. A replica that has not settled has a
  *   quota but gets none yet, so that no shard moves twice for it.
- *   <li>A replica on trial that has got no healthy shard in these steps borrows one.
+ *   <li>A replica on trial that has got no healthy shard in these steps borrows one. It can ask for a
+ *   shard that has failed there ({@link Doubts}).
  * </ol>
  *
  * <p>Replicas act at different times, so <b>carrying out a part of a plan must not change the rest</b>.
@@ -326,7 +328,8 @@ public final class Plan {
                 .thenComparing(it -> targets[it] == null || hasTaker(it))
                 .thenComparing(it -> keepers[it] == null)
                 .thenComparingLong(it -> healthyById.getOrDefault(idOfTarget(it), 0L));
-        downwards().filter(shard -> maySpare(shard) && (own.length == 0 || isFairTrial(shard, share))).boxed()
+        boolean takesAny = own.length == 0 && !share.retries();
+        downwards().filter(shard -> maySpare(shard) && (takesAny || isFairTrial(shard, share))).boxed()
                 .max(suitability).ifPresent(shard -> {
                     if (own.length > 0) {
                         redirect(own[0], targets[shard]);
@@ -343,6 +346,9 @@ public final class Plan {
 
     /** Whether a failure of this shard would say something about this replica. */
     private boolean isFairTrial(int shard, Share share) {
+        if (share.retries()) {
+            return share.details.retry() == shard;
+        }
         return keepers[shard] == share
                 ? !share.hasFailed(shard) && !crashing.get(shard)
                 : !isTroubled(shard);
@@ -351,7 +357,7 @@ public final class Plan {
     /** Replicas take turns: one on trial keeps its shard until its trial has ended. */
     private boolean maySpare(int shard) {
         Share target = targets[shard];
-        return target == null || !target.isOnTrial();
+        return target == null || !target.isOnTrial() || target.retriesOtherThan(shard);
     }
 
     private void redirect(int shard, @Nullable Share target) {
@@ -442,6 +448,23 @@ public final class Plan {
     boolean isFailing(int shard) {
         Replica holder = holders[shard];
         return holder != null && holder.record().failed().get(shard);
+    }
+
+    /** Whether a ready replica holds the shard, and its work fails there or has ended processes. */
+    boolean failsAtReadyHolder(int shard) {
+        Share keeper = keepers[shard];
+        return keeper != null && keeper.replica.isReady()
+                && (keeper.stillFails(shard) || crashing.get(shard));
+    }
+
+    /** Whether it works at a ready holder. A shard that fails at others may only just have arrived there. */
+    boolean worksAtReadyHolder(int shard) {
+        Share keeper = keepers[shard];
+        if (keeper == null || !keeper.replica.isReady() || failsAtReadyHolder(shard)) {
+            return false;
+        }
+        return !failed.get(shard) || keeper.details.health() == Health.PROVEN
+                || shares.stream().noneMatch(share -> share.replica.isReady() && share.stillFails(shard));
     }
 
     /** The state of a shard, for people. */

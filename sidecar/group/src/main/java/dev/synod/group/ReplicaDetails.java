@@ -73,13 +73,20 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
      * @param isSeen false while its member hides the appendix, so that it plans without it
      * @param delayed its own and the free shards that are in backoff, because their earlier owners have died
      * @param reserved the shards that wait for each absent identity; empty if the record has no room for them
-     * @param recovered those of its failed shards whose work has succeeded since; only people need that
+     * @param recovered those of its failed shards whose work has succeeded since
+     * @param retry the shard that it needs for its trial, because that has failed there; -1 if any will do
      */
-    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved, BitSet recovered) {}
+    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved, BitSet recovered,
+            int retry) {}
 
     ReplicaDetails with(@Nullable Appendix other) {
         return new ReplicaDetails(seesDetails, standing, health, obstacle, limit, lent, suspects, crashes,
                 followed, returnSeconds, absent, other);
+    }
+
+    /** See {@link Doubts#retry}. */
+    int retry() {
+        return appendix == null ? GroupLock.NO_SHARD : appendix.retry;
     }
 
     /** Whether the block of this shard has not started, because its earlier owners have died. */
@@ -152,6 +159,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
             out.writeByte(appendix.reserved.size());
             appendix.reserved.forEach(shards -> ReplicaRecord.writeShards(out, shards));
             ReplicaRecord.writeShards(out, appendix.recovered);
+            out.writeInt(appendix.retry);
         }
         return Bytes.of(out.toArray());
     }
@@ -179,7 +187,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
                 ? null
                 : new Appendix(in.readBoolean(), ReplicaRecord.readShards(in, count),
                         readList(in, () -> ReplicaRecord.readShards(in, count)),
-                        ReplicaRecord.readShards(in, count));
+                        ReplicaRecord.readShards(in, count), in.readInt());
     }
 
     private static <T> List<T> readList(ByteReader in, Supplier<T> element) {

@@ -51,7 +51,7 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
         if (appendix == null || encode().length() <= GroupNames.RECORD_BYTES_MAX) {
             return withFittingError();
         }
-        return with(new Appendix(appendix.isSeen(), new BitSet(), List.of(), new BitSet()))
+        return with(new Appendix(appendix.isSeen(), new BitSet(), List.of(), new BitSet(), appendix.retry()))
                 .withFittingError();
     }
 

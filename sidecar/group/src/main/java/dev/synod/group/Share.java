@@ -2,6 +2,7 @@ package dev.synod.group;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.BitSet;
@@ -58,6 +59,22 @@ final class Share {
 
     boolean hasFailed(int shard) {
         return replica.record().failed().get(shard);
+    }
+
+    /** Whether the shard has failed here, and has not succeeded here since. */
+    boolean stillFails(int shard) {
+        Appendix appendix = details.appendix();
+        return hasFailed(shard) && (appendix == null || !appendix.recovered().get(shard));
+    }
+
+    /** Whether its trial needs one certain shard. */
+    boolean retries() {
+        return details.retry() != GroupLock.NO_SHARD;
+    }
+
+    /** Whether its trial needs another shard than this one. */
+    boolean retriesOtherThan(int shard) {
+        return retries() && details.retry() != shard;
     }
 
     /** Whether it gets its whole share. A replica that has lent shards and still fails gets no more. */

@@ -26,7 +26,7 @@ final class ReplicaRecordTest {
             new ReplicaDetails(true, Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
                     BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
                     List.of(-1), new Appendix(true, BitSet.valueOf(new long[] {32}),
-                            List.of(BitSet.valueOf(new long[] {64})), BitSet.valueOf(new long[] {2}))));
+                            List.of(BitSet.valueOf(new long[] {64})), BitSet.valueOf(new long[] {2}), 3)));
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -47,7 +47,7 @@ final class ReplicaRecordTest {
 
         assertThat(ReplicaRecord.decode(Bytes.of(released))).isEqualTo(DETAILED.withoutAppendix());
         assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
-                .isEqualTo(HexFormat.of().formatHex(released) + "0101000000200101000000400100000002");
+                .isEqualTo(HexFormat.of().formatHex(released) + "010100000020010100000040010000000203000000");
     }
 
     @Test
@@ -83,7 +83,7 @@ final class ReplicaRecordTest {
 
         var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
                 Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1),
-                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all));
+                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all, 1));
 
         var largest =
                 new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,

@@ -7,6 +7,7 @@ import dev.synod.group.Fleet.Pod;
 import dev.synod.group.GroupOwner.Warning;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -211,6 +212,54 @@ final class StandingTest {
         assertThat(trials.get(1).shard()).isNotEqualTo(trials.getFirst().shard());
         assertThat(fleet.starts).hasSize(12);
         assertThat(fleet.running()).isEqualTo(12);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aVersionThatBreaksMostShardsDoesNotPassTheProbeWithOneThatWorks(int pods) {
+        fleet.settled(2, 6);
+        List<Pod> added = IntStream.range(0, pods).mapToObj(i -> unready("new-" + i, 6)).toList();
+        // The first trial of each pod fails, and so do all shards except for two.
+        fleet.onStart = (pod, shard) -> {
+            if (added.contains(pod) && pod.failing.isEmpty()) {
+                pod.failing.set(0, 6);
+                pod.failing.clear((shard + 3) % 6);
+                pod.failing.clear((shard + 5) % 6);
+                fleet.later(0.1, pod::failAll);
+            }
+        };
+
+        for (int second = 0; second < 1_800; second++) {
+            assertThat(added).noneMatch(pod -> pod.probe().isEmpty());
+            fleet.pass(1);
+        }
+
+        assertThat(added).allMatch(pod -> pod.probe().startsWith("its work fails: shard "));
+        fleet.awaitRunning(6);
+    }
+
+    @Test
+    void aPodPassesTheProbeWhenTheShardThatHasFailedThereWorksInAnotherTrial() {
+        fleet.settled(2, 12);
+        Pod pod = unready("new", 12);
+        probe(pod, 3);
+        int shard = pod.blocks.firstKey();
+        pod.failAll();
+
+        assertThat(probe(pod, 50)).startsWith("its work fails: shard " + shard);
+        assertThat(probe(pod, 50)).isEmpty();
+        assertThat(pod.blocks).containsOnlyKeys(shard);
+    }
+
+    @Test
+    void aShardThatFailsEverywhereDoesNotKeepAPodFromPassingTheProbe() {
+        fleet.settled(3, 12);
+        Pod pod = unready("new", 12);
+        probe(pod, 3);
+        fleet.failing.set(pod.blocks.firstKey());
+        pod.failAll();
+
+        assertThat(probe(pod, 20)).isEmpty();
     }
 
     @Test
