@@ -23,7 +23,8 @@ final class Absences {
     private int votes;
     private long voteLostNanos;
 
-    private record Expected(int identity, int seconds, BitSet shards, boolean isLeaving) {}
+    /** @param leavingNanos when it began to leave; null while it stays */
+    private record Expected(int identity, int seconds, BitSet shards, @Nullable Long leavingNanos) {}
 
     private record Absence(BitSet shards, long untilNanos) {}
 
@@ -41,16 +42,18 @@ final class Absences {
             // One that is no longer expected back, such as an isolated pod, has not gone.
             Expected known = before.remove(replica.id());
             if (replica.shardCount() == shardCount && replica.isExpectedBack()) {
-                follow(replica, known, view, held);
+                follow(replica, known, view, held, nowNanos);
             }
         }
         before.values().forEach(gone -> await(gone, nowNanos));
-        expected.values().stream().filter(Expected::isLeaving).forEach(leaving -> await(leaving, nowNanos));
+        expected.values().stream().filter(each -> each.leavingNanos != null)
+                .forEach(leaving -> await(leaving, nowNanos));
         absences.entrySet().removeIf(entry -> view.hasBack(entry.getKey(), shardCount)
                 && entry.getValue().shards.stream().allMatch(held::get));
     }
 
-    private void follow(Replica replica, @Nullable Expected before, GroupView view, BitSet held) {
+    private void follow(Replica replica, @Nullable Expected before, GroupView view, BitSet held,
+            long nowNanos) {
         int identity = replica.identity().hashCode();
         if (before == null && (replica.isLeaving() || !view.hasBack(identity, shardCount))) {
             return; // it has never been ready
@@ -62,20 +65,27 @@ final class Absences {
         view.replicas().stream().filter(other -> !other.id().equals(replica.id()))
                 .forEach(other -> shards.andNot(other.details().lent()));
         expected.put(replica.id(), new Expected(identity, replica.details().returnSeconds(), shards,
-                replica.isLeaving()));
+                replica.isLeaving() ? goneSince(before, nowNanos) : null));
+    }
+
+    /** The wait begins with the leave, so that a block that ends slowly does not prolong it for others. */
+    private static long goneSince(@Nullable Expected replica, long nowNanos) {
+        return replica == null || replica.leavingNanos == null ? nowNanos : replica.leavingNanos;
     }
 
     private void await(Expected gone, long nowNanos) {
         Absence earlier = absences.get(gone.identity);
-        if (gone.shards.isEmpty() || earlier == null && absences.size() == ReplicaDetails.ABSENT_MAX) {
+        long untilNanos = goneSince(gone, nowNanos)
+                + Math.min(gone.seconds, ReplicaTimes.WAIT_SECONDS_MAX) * Timing.SECOND_NANOS;
+        if (gone.shards.isEmpty() || nowNanos - untilNanos >= 0
+                || earlier == null && absences.size() == ReplicaDetails.ABSENT_MAX) {
             return;
         }
         var shards = (BitSet) gone.shards.clone();
         if (earlier != null) {
             shards.or(earlier.shards);
         }
-        absences.put(gone.identity, new Absence(shards,
-                nowNanos + Math.min(gone.seconds, ReplicaTimes.WAIT_SECONDS_MAX) * Timing.SECOND_NANOS));
+        absences.put(gone.identity, new Absence(shards, untilNanos));
     }
 
     /** Notices the votes for another number of shards that is in force. */

@@ -287,6 +287,21 @@ final class GroupClaimTest {
         assertThat(startedShards()).hasSize(12).doesNotHaveDuplicates();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {40, 100})
+    void aSlowLeaveDoesNotProlongTheWaitForAnIdentity(int finishSeconds) {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, 120 * Timing.SECOND_NANOS, 60);
+        Pod slow = fleet.settled(3, 12).getFirst();
+        slow.finishSeconds = finishSeconds;
+
+        slow.claim.leave();
+        fleet.pass(58);
+        assertThat(fleet.starts).isEmpty();
+        fleet.pass(Math.max(60, finishSeconds) - 58 + 3);
+
+        assertThat(fleet.shares()).containsExactly(6, 6);
+    }
+
     @Test
     void shardsStopWaitingForAnIdentityThatDoesNotReturn() {
         fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 60);
