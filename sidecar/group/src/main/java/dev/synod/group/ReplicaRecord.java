@@ -45,10 +45,13 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
                 details == null ? null : details.with(appendix));
     }
 
-    /** This record with as much of its appendix and error as fits. Members ignore one that is too large. */
+    /**
+     * This record, cut to the size above which members ignore it. Plans depend on the sets of the appendix,
+     * so they are left out only if a shorter error does not suffice.
+     */
     ReplicaRecord fitting() {
         Appendix appendix = details == null ? null : details.appendix();
-        if (appendix == null || encode().length() <= GroupNames.RECORD_BYTES_MAX) {
+        if (appendix == null || withError("").excess() <= 0) {
             return withFittingError();
         }
         return with(new Appendix(appendix.isSeen(), new BitSet(), List.of(), new BitSet(), appendix.retry()))
@@ -56,14 +59,20 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
     }
 
     private ReplicaRecord withFittingError() {
-        int excess = error.isEmpty() ? 0 : encode().length() - GroupNames.RECORD_BYTES_MAX;
+        int excess = error.isEmpty() ? 0 : excess();
         if (excess <= 0) {
             return this;
         }
         int kept = Math.max(0, error.codePointCount(0, error.length()) - excess);
-        return new ReplicaRecord(settings, state, failed,
-                error.substring(0, error.offsetByCodePoints(0, kept)),
-                stuck, details);
+        return withError(error.substring(0, error.offsetByCodePoints(0, kept)));
+    }
+
+    private ReplicaRecord withError(String other) {
+        return new ReplicaRecord(settings, state, failed, other, stuck, details);
+    }
+
+    private int excess() {
+        return encode().length() - GroupNames.RECORD_BYTES_MAX;
     }
 
     Bytes encode() {

@@ -92,4 +92,23 @@ final class ReplicaRecordTest {
         assertThat(largest.error()).startsWith("shard 1023: xxx");
         assertThat(largest.encode().length()).isLessThanOrEqualTo(GroupNames.RECORD_BYTES_MAX);
     }
+
+    @Test
+    void aRecordThatIsTooLargeShortensItsErrorBeforeItDropsShards() {
+        var all = new BitSet();
+        all.set(0, GroupSettings.SHARDS_MAX);
+        var settings = new GroupSettings(GroupSettings.SHARDS_MAX, 0,
+                Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), new BitSet());
+        var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 0, all,
+                new BitSet(), 0, Followed.NONE, 1, List.of(1),
+                new Appendix(true, all, List.of(all), new BitSet(), GroupLock.NO_SHARD));
+        String error = "shard 1023: " + "x".repeat(240);
+
+        var fitting = new ReplicaRecord(settings, ReplicaState.NEW, all, error, new BitSet(), details)
+                .fitting();
+
+        assertThat(fitting.details()).isEqualTo(details);
+        assertThat(fitting.error()).startsWith("shard 1023: xxx");
+        assertThat(fitting.encode().length()).isEqualTo(GroupNames.RECORD_BYTES_MAX);
+    }
 }
