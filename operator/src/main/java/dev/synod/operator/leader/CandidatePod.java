@@ -109,6 +109,11 @@ record CandidatePod(Group group, String name, String uid, String version, String
         return labelled;
     }
 
+    /** Whether it lacks {@link AgentPod#AGENT_OF}, so that the other pods of its election are unknown. */
+    boolean isCopy() {
+        return group.source().isEmpty();
+    }
+
     boolean has(Feature feature) {
         return features.contains(feature);
     }

@@ -16,6 +16,7 @@ import java.util.Optional;
  *   <li>The pod that says yes gets the label after all others have lost it.
  *   <li>A pod with a route passes its clients to any leader. So it loses the label only after another pod has
  *   got it, and the Service never lacks an endpoint.
+ *   <li>A copy always loses the label. The next leader is not in its group.
  *   <li>A leader that is not ready is asked to hand over if a standby is ready. So is one that has left its
  *   workload, if its agent is too old to do that by itself.
  *   <li>A deleted pod keeps its route open until it is notified that it has no label, or that no pod is left.
@@ -41,7 +42,8 @@ final class LeaderRule {
     LeaderRule(Map<CandidatePod, Answer> answers) {
         this.answers = answers;
         // If two say yes, one answer is outdated. The label stays until the next answers show which one.
-        this.leader = answers.keySet().stream().filter(pod -> answers.get(pod) == Answer.LEADING)
+        this.leader = answers.keySet().stream()
+                .filter(pod -> answers.get(pod) == Answer.LEADING && !pod.isCopy())
                 .max(Comparator.comparing(CandidatePod::labelled).thenComparing(CandidatePod::name));
     }
 
@@ -70,7 +72,7 @@ final class LeaderRule {
             return !pod.labelled() || pod.cost().isEmpty();
         }
         return (pod.labelled() || pod.cost().equals(CandidatePod.COST_OF_LEADER))
-                && (leader.isPresent() || answerOf(pod).isNo() && !pod.has(Feature.ROUTE));
+                && (leader.isPresent() || pod.isCopy() || answerOf(pod).isNo() && !pod.has(Feature.ROUTE));
     }
 
     /** Whether to ask a pod to hand over. A pod that stops does so by itself. */

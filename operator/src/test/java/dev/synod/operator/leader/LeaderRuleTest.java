@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The decisions about a group. Its pods are a, b and c, and marks follow their answers. */
 final class LeaderRuleTest {
@@ -101,6 +102,17 @@ final class LeaderRuleTest {
         assertThat(new LeaderRule(leading).problem(leading.keySet().iterator().next()))
                 .hasValueSatisfying(problem -> assertThat(problem.reason()).isEqualTo("LeaderLeftWorkload"));
         assertThat(new LeaderRule(outside).problem(outside.keySet().iterator().next())).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Answer.class)
+    void aPodWithoutTheLabelOfItsAgentLosesThatOfTheLeaderWhateverItAnswers(Answer answer) {
+        var pod = new CandidatePod(new CandidatePod.Group("billing", "", "", "web"), "a", "a", "1", "pod",
+                7_403, true, CandidatePod.COST_OF_LEADER, true, false,
+                EnumSet.of(Feature.GATE, Feature.ROUTE));
+
+        assertThat(new LeaderRule(Map.of(pod, answer)).changes())
+                .containsExactly(new LeaderRule.Change(pod, false));
     }
 
     @Test
