@@ -30,7 +30,8 @@ final class Crashes {
     static final long SURVIVAL_NANOS = 30 * Timing.SECOND_NANOS;
 
     private static final long FIRST_BACKOFF_NANOS = 5 * Timing.SECOND_NANOS;
-    /** Its backoff exceeds the ten minutes after which the kubelet restarts a container at once again. */
+    private static final long BACKOFF_NANOS_MAX = 300 * Timing.SECOND_NANOS;
+    /** More would not prolong the backoff. */
     private static final int COUNT_MAX = 9;
     /** By count. They have no common divisor, so no two shards stay in the same batch. */
     private static final int[] BATCHES = {2, 5, 7, 9, 11};
@@ -137,10 +138,13 @@ final class Crashes {
 
     static long backoffNanos(int shard, int count) {
         int doublings = Math.min(count, COUNT_MAX) - BACKOFF_FROM;
-        return doublings < 0
-                ? 0
-                : (FIRST_BACKOFF_NANOS << doublings)
-                        + shard % BATCHES[Math.min(doublings, BATCHES.length - 1)] * BATCH_NANOS;
+        if (doublings < 0) {
+            return 0;
+        }
+        long nanos = Math.min(FIRST_BACKOFF_NANOS << doublings, BACKOFF_NANOS_MAX);
+        long batchNanos = shard % BATCHES[Math.min(doublings, BATCHES.length - 1)] * BATCH_NANOS;
+        // The first and the longest backoff are limits, so their batches start before them.
+        return doublings == 0 || nanos == BACKOFF_NANOS_MAX ? nanos - batchNanos : nanos + batchNanos;
     }
 
     /** Its own and the free shards that have a backoff, except for those whose blocks have started. */

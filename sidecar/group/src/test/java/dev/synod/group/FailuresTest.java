@@ -227,12 +227,12 @@ final class FailuresTest {
 
         assertThat(IntStream.range(1, fleet.crashes.size())
                 .mapToObj(i -> (int) (fleet.crashes.get(i) - fleet.crashes.get(i - 1)) - 1))
-                .containsExactly(0, 5, 10, 20, 40, 80, 160, 320);
+                .containsExactly(0, 5, 10, 20, 40, 80, 160, 300);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.CRASHING);
         assertThat(fleet.running()).isEqualTo(11);
 
         fleet.crashing.clear();
-        fleet.pass(700);
+        fleet.pass(340);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.RUNNING);
     }
 
@@ -278,7 +278,7 @@ final class FailuresTest {
             fleet.pass(1);
         }
 
-        fleet.pass(8);
+        fleet.pass(5);
 
         assertThat(fleet.shares()).containsExactly(64);
     }
@@ -290,7 +290,7 @@ final class FailuresTest {
         pods.get(0).die();
         fleet.pass(3);
         pods.get(1).die();
-        fleet.pass(8);
+        fleet.pass(6);
 
         assertThat(fleet.shares()).containsExactly(32, 32);
     }
