@@ -76,7 +76,7 @@ public final class Transaction {
         writes.forEach((key, value) -> commit.then(
                 value.isPresent() ? Operation.put(key, value.get()) : Operation.delete(KeyRange.key(key))));
         update.takeTurnToCommit(reads.keySet());
-        if (!commit.run().succeeded()) {
+        if (!update.call(commit::run).succeeded()) {
             throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
                     ErrorReason.ERROR_REASON_REVISION_MISMATCH,
                     "other writes have changed a key of each attempt; nothing was stored"));

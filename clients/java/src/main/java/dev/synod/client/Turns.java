@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * wait for each other in a cycle.
  */
 final class Turns {
-    /** A function that hangs, or that updates its own key, delays the next update only this long. */
+    /**
+     * A turn ends after this time without a call, so a function that hangs, or that updates its own key,
+     * blocks nobody. A slow cluster ends no turn, because further attempts would only slow it down more.
+     */
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     /** A sidecar has 4,096 open reads. A crowd of updates must leave room for others, and not time out. */
@@ -83,9 +87,37 @@ final class Turns {
         private final List<Queue> queues;
         private @Nullable Future<?> limit;
         private volatile boolean isOver;
+        private volatile boolean isCalling;
+        /** When the turn began, or its last call ended. */
+        private volatile long activeNanos;
 
         private Turn(List<Queue> queues) {
             this.queues = queues;
+        }
+
+        /** Makes a call to the cluster, whose time does not count against the turn. */
+        <T> T call(Supplier<T> call) {
+            isCalling = true;
+            try {
+                return call.get();
+            } finally {
+                activeNanos = client.time().nanos();
+                isCalling = false;
+            }
+        }
+
+        private void endIfIdle() {
+            lock.lock();
+            try {
+                long idleNanos = isCalling ? 0 : client.time().nanos() - activeNanos;
+                if (idleNanos >= TURN_NANOS_MAX) {
+                    end(false);
+                } else if (!isOver) {
+                    limit = client.loop().schedule(this::endIfIdle, TURN_NANOS_MAX - idleNanos);
+                }
+            } finally {
+                lock.unlock();
+            }
         }
 
         boolean isOver() {
@@ -151,7 +183,8 @@ final class Turns {
             if (limit == null && queues.stream().allMatch(queue -> queue.first() == this)) {
                 long progress = progressNanos();
                 queues.forEach(queue -> queue.progressNanos = progress);
-                limit = client.loop().schedule(() -> end(false), TURN_NANOS_MAX);
+                activeNanos = client.time().nanos();
+                limit = client.loop().schedule(this::endIfIdle, TURN_NANOS_MAX);
                 begun.complete(null);
             }
         }

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,12 +113,17 @@ final class Update {
         long leftNanos = awaitWhileOthersSucceed(timeoutNanos,
                 nanos -> turns.reads.tryAcquire(nanos, TimeUnit.NANOSECONDS), () -> turns.readNanos);
         try {
-            T answer = Client.awaitBriefly(send.apply(leftNanos), false);
+            T answer = call(() -> Client.awaitBriefly(send.apply(leftNanos), false));
             turns.readNanos = client.time().nanos();
             return answer;
         } finally {
             turns.reads.release();
         }
+    }
+
+    /** Makes a call to the cluster, and keeps the turn meanwhile. */
+    <T> T call(Supplier<T> call) {
+        return turn == null ? call.get() : turn.call(call);
     }
 
     private boolean hasTurn(Set<String> wanted) {

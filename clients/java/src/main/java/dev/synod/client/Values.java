@@ -245,7 +245,8 @@ public final class Values {
                     "the function of the update has returned null; to delete a key, use transact");
             try {
                 long revision = current.getValue().getModRevision();
-                Client.awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true);
+                update.call(() -> Client
+                        .awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true));
                 return next;
             } catch (CoordinationException refused) {
                 throw refused.reason() == ErrorReason.ERROR_REASON_REVISION_MISMATCH

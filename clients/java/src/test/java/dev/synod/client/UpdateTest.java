@@ -127,6 +127,20 @@ class UpdateTest {
     }
 
     @Test
+    void aTurnThatWaitsForTheClusterOutlastsALaterOneThatIsIdle() {
+        Turns turns = coordination.turns();
+        Turns.Turn calling = turns.join(Set.of("a"));
+
+        boolean hasEnded = calling.call(() -> {
+            await().until(turns.join(Set.of("b"))::isOver);
+            return calling.isOver();
+        });
+
+        assertThat(hasEnded).isFalse();
+        await().until(calling::isOver);
+    }
+
+    @Test
     void aWaitingUpdateFailsWithoutAnyCallIfNoUpdateAheadSucceeds() {
         try (Coordination hurried =
                 sidecar.client().withoutSession().callTimeout(Duration.ofMillis(200)).connect()) {
