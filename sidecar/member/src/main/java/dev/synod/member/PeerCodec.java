@@ -3,6 +3,7 @@ package dev.synod.member;
 import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
+import dev.synod.bytes.LittleEndian;
 import dev.synod.bytes.MalformedException;
 import dev.synod.member.PeerMessage.SessionRef;
 import dev.synod.paxos.Ballot;
@@ -68,15 +69,13 @@ final class PeerCodec {
         out.writeUuid(framed.from());
         out.writeUuid(framed.to());
         write(out, framed.message());
-        return resealed(out.toArray());
+        return sealed(out.toArray());
     }
 
-    /** {@code frame} with the checksum that belongs to its bytes. */
-    static byte[] resealed(byte[] frame) {
-        ByteWriter out = new ByteWriter(frame.length);
-        out.writeBytes(frame, 0, frame.length);
-        out.setInt(CHECKSUM_AT, checksum(frame));
-        return out.toArray();
+    /** Gives {@code frame} the checksum that belongs to its bytes, and returns it. */
+    static byte[] sealed(byte[] frame) {
+        LittleEndian.putInt(frame, CHECKSUM_AT, checksum(frame));
+        return frame;
     }
 
     /** Null when the frame is damaged or unknown. */

@@ -66,7 +66,7 @@ final class PeerCodecTest {
             frame[0] = 'M';
             frame[1] = 1;
             frame[2] = (byte) random.below(PeerCodec.TYPES.size());
-            assertThat(PeerCodec.decode(PeerCodec.resealed(frame))).satisfies(framed -> {
+            assertThat(PeerCodec.decode(PeerCodec.sealed(frame))).satisfies(framed -> {
                 if (framed != null) {
                     assertThat(PeerCodec.encode(framed)).hasSize(frame.length);
                 }

@@ -34,14 +34,17 @@ final class Forms {
 
     static <T> void writeList(ByteWriter writer, List<T> list, BiConsumer<ByteWriter, T> form) {
         writer.writeNaturalInt(list.size());
-        for (T item : list) {
-            form.accept(writer, item);
+        for (int i = 0; i < list.size(); i++) {
+            form.accept(writer, list.get(i));
         }
     }
 
     /** Reads a list whose items have at least {@code bytesMin} bytes each. */
     static <T> List<T> readList(ByteReader reader, int bytesMin, Function<ByteReader, T> form) {
         int count = reader.readCount(bytesMin);
+        if (count < 2) {
+            return count == 0 ? List.of() : List.of(form.apply(reader));
+        }
         List<T> list = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             list.add(form.apply(reader));

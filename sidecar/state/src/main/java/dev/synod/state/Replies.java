@@ -2,9 +2,8 @@ package dev.synod.state;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
-import java.util.Iterator;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,10 +34,10 @@ final class Replies {
         if (session == null) {
             return sessions.refusalOf(request.session());
         }
-        SortedMap<Long, Bytes> kept = keptOf(request.session());
+        NavigableMap<Long, Bytes> kept = keptOf(request.session());
         if (request.ackedBelow() > session.ackedBelow()) {
             sessions.acknowledge(session, request.ackedBelow());
-            drop(request.session(), kept.headMap(request.ackedBelow()));
+            dropBelow(request.ackedBelow(), request.session(), kept);
         }
         Bytes reply = kept.get(request.id());
         if (reply != null) {
@@ -84,7 +83,7 @@ final class Replies {
         ledger.add(new Element.OfReply(session, request, reply));
     }
 
-    private SortedMap<Long, Bytes> keptOf(long session) {
+    private NavigableMap<Long, Bytes> keptOf(long session) {
         return bySession.computeIfAbsent(session, id -> new TreeMap<>());
     }
 
@@ -92,15 +91,14 @@ final class Replies {
     void end(long session) {
         TreeMap<Long, Bytes> kept = bySession.remove(session);
         if (kept != null) {
-            drop(session, kept);
+            kept.forEach((request, reply) -> ledger.remove(new Element.OfReply(session, request, reply)));
         }
     }
 
-    private void drop(long session, Map<Long, Bytes> replies) {
-        for (Iterator<Map.Entry<Long, Bytes>> i = replies.entrySet().iterator(); i.hasNext();) {
-            Map.Entry<Long, Bytes> reply = i.next();
+    private void dropBelow(long request, long session, NavigableMap<Long, Bytes> kept) {
+        while (!kept.isEmpty() && kept.firstKey() < request) {
+            Map.Entry<Long, Bytes> reply = kept.pollFirstEntry();
             ledger.remove(new Element.OfReply(session, reply.getKey(), reply.getValue()));
-            i.remove();
         }
     }
 

@@ -60,7 +60,7 @@ final class FileDiskFile implements DiskFile {
             knownBytes = size();
         }
         if (offsetBytes + length <= knownBytes) {
-            space.run("write", path, length, () -> writeAll(offsetBytes, source, from, length, PIECE_BYTES));
+            overwrite(offsetBytes, source, from, length);
             return;
         }
         resized = true;
@@ -68,6 +68,17 @@ final class FileDiskFile implements DiskFile {
             writeAll(offsetBytes, source, from, length, GROWING_PIECE_BYTES);
         } catch (IOException e) {
             throw FileDiskErrors.growing("write", path, length, e);
+        }
+    }
+
+    private void overwrite(long offsetBytes, byte[] source, int from, int length) throws IOException {
+        while (true) {
+            try {
+                writeAll(offsetBytes, source, from, length, PIECE_BYTES);
+                return;
+            } catch (IOException e) {
+                space.awaitOrThrow("write", path, length, e);
+            }
         }
     }
 

@@ -33,12 +33,16 @@ final class FileDiskSpaceWait {
                 change.run();
                 return;
             } catch (IOException e) {
-                IOException failed = FileDiskErrors.failed(what, path, e);
-                if (!FileDiskErrors.isFull(path, bytes, e)
-                        || !await(String.valueOf(failed.getMessage()))) {
-                    throw failed;
-                }
+                awaitOrThrow(what, path, bytes, e);
             }
+        }
+    }
+
+    /** Returns if a change has failed for lack of space, and must be tried again. */
+    void awaitOrThrow(String what, Path path, long bytes, IOException cause) throws IOException {
+        IOException failed = FileDiskErrors.failed(what, path, cause);
+        if (!FileDiskErrors.isFull(path, bytes, cause) || !await(String.valueOf(failed.getMessage()))) {
+            throw failed;
         }
     }
 }

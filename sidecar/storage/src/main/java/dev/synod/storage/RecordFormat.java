@@ -1,6 +1,7 @@
 package dev.synod.storage;
 
 import dev.synod.bytes.ByteWriter;
+import dev.synod.bytes.LittleEndian;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -86,17 +87,11 @@ final class RecordFormat {
     /** The checksum of the record of {@code size} bytes, padding included, at {@code at} in {@code bytes}. */
     int checksum(byte[] bytes, int at, int size, long sequence, long offset) {
         crc.reset();
-        putLong(PLACE_SEQUENCE_AT, sequence);
-        putLong(PLACE_OFFSET_AT, offset);
+        LittleEndian.putLong(place, PLACE_SEQUENCE_AT, sequence);
+        LittleEndian.putLong(place, PLACE_OFFSET_AT, offset);
         crc.update(place, 0, place.length);
         crc.update(bytes, at, CHECKSUM_AT);
         crc.update(bytes, at + HEADER_BYTES, size - HEADER_BYTES);
         return (int) crc.getValue();
-    }
-
-    private void putLong(int at, long value) {
-        for (int i = 0; i < Long.BYTES; i++) {
-            place[at + i] = (byte) (value >>> (8 * i));
-        }
     }
 }

@@ -358,10 +358,9 @@ final class Wal implements AutoCloseable {
         while (!older.isEmpty() && older.getFirst().entriesUpTo() <= fold.base()) {
             obsolete.add(older.removeFirst().sequence());
         }
-        for (long dropped : obsolete) {
-            disk.delete(SegmentNames.of(dropped));
+        while (!obsolete.isEmpty()) {
+            disk.delete(SegmentNames.of(obsolete.removeFirst()));
         }
-        obsolete.clear();
     }
 
     @Override
