@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * The sessions of the applications beside this member: renews them with the leader in one message, and
  * notifies their applications when their {@link Guarantee} changes.
  */
-final class Attachments implements Part {
+final class Attachments extends Part {
     private static final class Attachment {
         final long session;
         final long generation;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Changes requested by operators, until they are decided or durable. */
-final class Changes implements Part {
+final class Changes extends Part {
     private record Change(long id, Ballot ballot) {}
 
     private final MemberContext context;

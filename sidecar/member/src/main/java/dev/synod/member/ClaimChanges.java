@@ -11,7 +11,7 @@ import java.util.TreeMap;
  * For each session, the last entry that granted it something or took something away. Every member keeps this
  * record, because it may become the leader, whose {@link Leases} need it.
  */
-final class ClaimChanges implements Part {
+final class ClaimChanges extends Part {
     private final MemberContext context;
     private final TreeMap<Long, Long> indexBySession = new TreeMap<>();
     /** The events up to this entry are unknown, so it counts as a change of every session. */

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   late grant is withdrawn.
  * </ol>
  */
-final class Claims implements Part {
+final class Claims extends Part {
     private enum Stage {
         /** The command waits to be proposed, or is not decided yet. */
         SUBMITTED,

@@ -16,6 +16,7 @@ public final class Deadlines<T> {
 
     private final TreeMap<Key, T> things = new TreeMap<>();
     private long added;
+    private long nextNanos = Long.MAX_VALUE;
 
     /** {@code nanos} after {@code nowNanos}, or {@link Long#MAX_VALUE} when the sum overflows. */
     public static long after(long nowNanos, long nanos) {
@@ -28,21 +29,33 @@ public final class Deadlines<T> {
     public Key add(long atNanos, T thing) {
         Key key = new Key(atNanos, ++added);
         things.put(key, thing);
+        nextNanos = Math.min(nextNanos, atNanos);
         return key;
     }
 
     /** Removes a deadline, unless it was taken. */
     public void remove(Key key) {
         things.remove(key);
+        findNext();
+    }
+
+    private void findNext() {
+        nextNanos = things.isEmpty() ? Long.MAX_VALUE : things.firstKey().atNanos();
     }
 
     /** Takes the first that is due; null when none is. */
     public @Nullable T takeDue(long nowNanos) {
-        return nextNanos() <= nowNanos && !things.isEmpty() ? things.pollFirstEntry().getValue() : null;
+        return nextNanos > nowNanos || things.isEmpty() ? null : takeFirst();
+    }
+
+    private T takeFirst() {
+        T first = things.pollFirstEntry().getValue();
+        findNext();
+        return first;
     }
 
     /** When the first is due; {@link Long#MAX_VALUE} for never. */
     public long nextNanos() {
-        return things.isEmpty() ? Long.MAX_VALUE : things.firstKey().atNanos();
+        return nextNanos;
     }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One busy lock would soon push out everything else, so the routine handovers of locks have their own limit.
  * The locks of groups are left out, because one replica may lose a thousand at once.
  */
-public final class Handovers implements Part {
+public final class Handovers extends Part {
     /** How many routine handovers are kept, and how many others. */
     static final int KEPT_MAX = 100;
 

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
  * or the number that is kept, and earlier when history takes more than a third of the space that current
  * values leave.
  */
-final class HistoryKeeper implements Part {
+final class HistoryKeeper extends Part {
     /** Time between two entries whose only effect is a comparison of digests. */
     private static final long COMPARE_NANOS = 1_000_000_000;
 

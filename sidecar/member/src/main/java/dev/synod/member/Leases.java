@@ -35,7 +35,7 @@ import java.util.UUID;
  *   locks held, without a limit. Sessions without a change are still renewed there.
  * </ol>
  */
-final class Leases implements Part {
+final class Leases extends Part {
     private static final class Lease {
         final long attachGeneration;
         final long ttlNanos;

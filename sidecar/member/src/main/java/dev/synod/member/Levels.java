@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *   read the entries that follow.
  * </ol>
  */
-final class Levels implements Part {
+final class Levels extends Part {
     private static final long TELL_NANOS = 1_000_000_000;
 
     /** How long the last message of a member stays valid. */

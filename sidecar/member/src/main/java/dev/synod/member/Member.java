@@ -51,6 +51,8 @@ public final class Member {
     private final SnapshotSchedule snapshots;
     /** The order in which they are called, and so the order of their proposals and answers in a step. */
     private final List<Part> parts = new ArrayList<>();
+    /** The same parts, for the loops of each step: C1 would call an iterator for each element of a list. */
+    private final Part[] allParts;
     private boolean stepped;
 
     /**
@@ -96,6 +98,7 @@ public final class Member {
         parts.addAll(List.of(proposals, reads, attachments, claims, claimChanges, leases, watches));
         factories.forEach(factory -> parts.add(factory.create(host)));
         parts.addAll(List.of(levels, new HistoryKeeper(context, proposals, leases, digests), changes));
+        allParts = parts.toArray(new Part[0]);
     }
 
     private void noteEffects(Effects effects) {
@@ -104,7 +107,9 @@ public final class Member {
                 snapshots.want();
             }
         }
-        effects.reads().forEach(reads::noteOutcome);
+        for (Effects.ReadOutcome outcome : effects.reads()) {
+            reads.noteOutcome(outcome);
+        }
     }
 
     // ---- stepping -----------------------------------------------------------------------------------------
@@ -122,8 +127,8 @@ public final class Member {
         context.beginStep(now, effectsOut);
         stepped = true;
         attachments.update();
-        for (MemberEvent event : events) {
-            take(event);
+        for (int i = 0; i < events.size(); i++) {
+            take(events.get(i));
         }
         if (fault() == null && now >= replica().nextDeadlineNanos()) {
             context.paxos(new Event.Tick());
@@ -201,7 +206,9 @@ public final class Member {
 
     /** Repeats until the events cause no further work. */
     private void settle() {
-        parts.forEach(Part::tick);
+        for (Part part : allParts) {
+            part.tick();
+        }
         do {
             apply();
             leases.lead();
@@ -240,7 +247,9 @@ public final class Member {
                 proposals.applied(entry.index(), entry.proposedAt(), null);
             } else {
                 context.work.applied(applied);
-                parts.forEach(part -> part.applied(applied));
+                for (Part part : allParts) {
+                    part.applied(applied);
+                }
                 proposals.applied(entry.index(), entry.proposedAt(), applied);
             }
             changes.applied(entry.index(), entry.proposedAt());
@@ -348,7 +357,7 @@ public final class Member {
             return attachments.nextDeadlineNanos(); // its sessions still lose their guarantees
         }
         long next = context.work.isEnough() ? context.nowNanos() : replica().nextDeadlineNanos();
-        for (Part part : parts) {
+        for (Part part : allParts) {
             next = Math.min(next, part.nextDeadlineNanos());
         }
         return next;

@@ -73,6 +73,16 @@ final class MemberContext {
         if (effects.batchSequence() != 0) {
             out.write(new MemberEffects.Batch(effects.batchSequence(), List.copyOf(effects.records())));
         }
+        for (int i = 0; i < effects.outgoing().size(); i++) {
+            out.send(effects.outgoing().get(i));
+        }
+        if (!effects.isUsual()) {
+            carryOutRest();
+        }
+        return effects;
+    }
+
+    private void carryOutRest() {
         for (SnapshotAction action : effects.snapshotActions()) {
             if (action instanceof SnapshotAction.Restore restore) {
                 restoringNanos = restoring == null ? nowNanos : restoringNanos;
@@ -83,12 +93,10 @@ final class MemberContext {
                 out.act(action);
             }
         }
-        effects.outgoing().forEach(out::send);
         afterProtocol.accept(effects);
         if (effects.fault() != null) {
             becomeFaulty(effects.fault());
         }
-        return effects;
     }
 
     void becomeFaulty(String why) {

@@ -163,24 +163,29 @@ public final class MemberEffects {
                 implements SessionNotice {}
     }
 
-    private final List<Batch> batches = new ArrayList<>();
-    private final List<SnapshotAction> snapshotActions = new ArrayList<>();
-    private final List<Effects.Outgoing> outgoing = new ArrayList<>();
-    private final List<Answered> answers = new ArrayList<>();
-    private final List<ClaimNotice> claimNotices = new ArrayList<>();
-    private final List<WatchNotice> watchNotices = new ArrayList<>();
-    private final List<SessionNotice> sessionNotices = new ArrayList<>();
-    private final List<Part.Output> partOutput = new ArrayList<>();
+    private final ArrayList<Batch> batches = new ArrayList<>();
+    private final ArrayList<SnapshotAction> snapshotActions = new ArrayList<>();
+    private final ArrayList<Effects.Outgoing> outgoing = new ArrayList<>();
+    private final ArrayList<Answered> answers = new ArrayList<>();
+    private final ArrayList<ClaimNotice> claimNotices = new ArrayList<>();
+    private final ArrayList<WatchNotice> watchNotices = new ArrayList<>();
+    private final ArrayList<SessionNotice> sessionNotices = new ArrayList<>();
+    private final ArrayList<Part.Output> partOutput = new ArrayList<>();
     private @Nullable WriteSnapshot writeSnapshot;
     private @Nullable String fault;
     private boolean isOutdated;
+    private boolean isUsual = true;
 
     /** Forgets everything, for the next step. */
     public void clear() {
         batches.clear();
-        snapshotActions.clear();
         outgoing.clear();
         answers.clear();
+        if (isUsual) {
+            return;
+        }
+        isUsual = true;
+        snapshotActions.clear();
         claimNotices.clear();
         watchNotices.clear();
         sessionNotices.clear();
@@ -188,6 +193,11 @@ public final class MemberEffects {
         writeSnapshot = null;
         fault = null;
         isOutdated = false;
+    }
+
+    /** Whether there are only batches, frames and answers, as in most steps. A driver may skip the rest. */
+    public boolean isUsual() {
+        return isUsual;
     }
 
     /** The records for the write-ahead log. */
@@ -256,10 +266,12 @@ public final class MemberEffects {
     }
 
     void act(SnapshotAction action) {
+        isUsual = false;
         snapshotActions.add(action);
     }
 
     void write(WriteSnapshot snapshot) {
+        isUsual = false;
         writeSnapshot = snapshot;
     }
 
@@ -272,26 +284,32 @@ public final class MemberEffects {
     }
 
     void tell(ClaimNotice notice) {
+        isUsual = false;
         claimNotices.add(notice);
     }
 
     void tell(WatchNotice notice) {
+        isUsual = false;
         watchNotices.add(notice);
     }
 
     void tell(SessionNotice notice) {
+        isUsual = false;
         sessionNotices.add(notice);
     }
 
     void tell(Part.Output output) {
+        isUsual = false;
         partOutput.add(output);
     }
 
     void outdated() {
+        isUsual = false;
         isOutdated = true;
     }
 
     void faulty(String why) {
+        isUsual = false;
         fault = why;
     }
 }

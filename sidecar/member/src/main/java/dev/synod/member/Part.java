@@ -8,49 +8,51 @@ import dev.synod.state.StateMachine;
 /**
  * One job of a member, such as its reads or the clients of a further protocol. A part is deterministic like
  * the member, which calls its parts in a fixed order. A registered part acts through its {@link PartHost}.
+ *
+ * <p>It is a class because each step calls all parts, and C1 needs much longer for a call to an interface.
  */
-public interface Part {
+public abstract class Part {
     /** Creates the part of one member. It must not use the host before the first step. */
-    interface Factory {
+    public interface Factory {
         /** A new part. */
         Part create(PartHost host);
     }
 
     /** A message of a part to its clients; see {@link MemberEffects#partOutput()}. */
-    interface Output {}
+    public interface Output {}
 
     /** Handles an event, or ignores it if it belongs to another part. */
-    default void take(MemberEvent.OfPart event) {}
+    public void take(MemberEvent.OfPart event) {}
 
     /** Called once in each step, after all events. */
-    default void tick() {}
+    public void tick() {}
 
     /** When the next step is due; {@link Long#MAX_VALUE} for never. */
-    default long nextDeadlineNanos() {
+    public long nextDeadlineNanos() {
         return Long.MAX_VALUE;
     }
 
     /** A command was submitted here, also on behalf of another member. It has not been proposed yet. */
-    default void submitted(CommandHead head) {}
+    public void submitted(CommandHead head) {}
 
     /** This member leads, and is about to propose the commands that wait. */
-    default void beforeProposing() {}
+    public void beforeProposing() {}
 
     /** A command was applied. Its submitter has not received the outcome yet. */
-    default void applied(Applied applied) {}
+    public void applied(Applied applied) {}
 
     /** The state was replaced by a snapshot, so the events of some commands were skipped. */
-    default void restored(StateMachine before) {}
+    public void restored(StateMachine before) {}
 
     /** A session of this member has become active. */
-    default void sessionActive(long session) {}
+    public void sessionActive(long session) {}
 
     /** A session of this member is suspended, in jeopardy, attached elsewhere, or has ended. */
-    default void sessionNotActive(long session) {}
+    public void sessionNotActive(long session) {}
 
     /** A session that is not active has moved, or has ended because of {@code cause}. */
-    default void sessionOver(long session, SessionStatus how, Cause cause) {}
+    public void sessionOver(long session, SessionStatus how, Cause cause) {}
 
     /** The member is FAULTY, and serves nobody from now on. */
-    default void failAll() {}
+    public void failAll() {}
 }

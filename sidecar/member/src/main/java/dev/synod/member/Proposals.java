@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * another entry was decided at its index, and any command may then be proposed again. A command that was
  * forwarded and not answered may still be decided, so it is repeated only if that does no harm.
  */
-final class Proposals implements Part {
+final class Proposals extends Part {
     /** Maximum number of bytes of commands in one frame to the leader. */
     private static final int FORWARD_BYTES = 1 << 20;
 
@@ -80,7 +80,9 @@ final class Proposals implements Part {
             return;
         }
         Proposal proposal = new Proposal(body, kind, outcome);
-        parts.forEach(part -> part.submitted(proposal.head));
+        for (Part part : parts) {
+            part.submitted(proposal.head);
+        }
         if (kind.isBounded() && waiting.isCrowdedFor(proposal, context.options)) {
             outcome.onFailure().failed(Failure.BUSY, false);
             return;
@@ -147,7 +149,9 @@ final class Proposals implements Part {
         if (context.replica.lags()) { // it will not learn what became of its proposals as a leader
             unanswered(takeProposed(proposal -> true));
         }
-        unanswered(unanswered.takeLost());
+        if (!forwarded.isEmpty()) {
+            unanswered(unanswered.takeLost());
+        }
     }
 
     private void extendOrFail(Proposal late) {
@@ -421,6 +425,9 @@ final class Proposals implements Part {
 
     /** The outcome of these commands will not be reported: those that may be repeated are proposed again. */
     private void unanswered(List<Proposal> proposals) {
+        if (proposals.isEmpty()) {
+            return;
+        }
         List<Proposal> repeated = new ArrayList<>();
         for (Proposal proposal : proposals) {
             if (proposal.done) {

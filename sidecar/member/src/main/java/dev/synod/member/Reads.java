@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Reads that wait until the state may be read. All reads of one step share one ReadIndex of the protocol. A
  * failed attempt is repeated under a new number (etcd#20418) until its time runs out.
  */
-final class Reads implements Part {
+final class Reads extends Part {
     /**
      * Exactly one of its actions runs, once.
      *
@@ -46,7 +46,7 @@ final class Reads implements Part {
     /** The reads of clients in {@link #atLeast}, by id. Their revision may never come. */
     private final TreeMap<Long, Read> cancellable = new TreeMap<>();
     private final Deadlines<Read> deadlines = new Deadlines<>();
-    private final List<Effects.ReadOutcome> outcomes = new ArrayList<>();
+    private final ArrayDeque<Effects.ReadOutcome> outcomes = new ArrayDeque<>();
     private int waiting;
     private long lastId;
     private long askFromNanos = Long.MIN_VALUE;
@@ -136,6 +136,9 @@ final class Reads implements Part {
 
     /** Requests one index from the protocol for all new reads. */
     void flush() {
+        if (fresh.isEmpty()) {
+            return;
+        }
         fresh.removeIf(read -> read.done);
         if (fresh.isEmpty() || context.nowNanos() < askFromNanos) {
             return;
@@ -153,10 +156,9 @@ final class Reads implements Part {
 
     /** Serves the reads whose state is available. */
     void serve() {
-        for (Effects.ReadOutcome outcome : outcomes) {
-            settle(outcome);
+        while (!outcomes.isEmpty()) {
+            settle(outcomes.removeFirst());
         }
-        outcomes.clear();
         release(granted);
         release(atLeast);
     }

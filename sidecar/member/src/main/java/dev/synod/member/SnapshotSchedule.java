@@ -99,11 +99,10 @@ final class SnapshotSchedule {
         Replica replica = context.replica;
         long applied = context.state().appliedIndex();
         long since = applied - lastIndex;
-        boolean due = reachedLimit(since) || replica.logFull() || replica.diskFull() || wanted;
         boolean possible =
                 since > 0 && !underWay && context.nowNanos() >= againAtNanos && !context.restoring()
                         && context.fault() == null && applied == replica.decided();
-        if (!due || !possible) {
+        if (!possible || !(wanted || replica.diskFull() || replica.logFull() || reachedLimit(since))) {
             return;
         }
         underWay = true;

@@ -55,11 +55,8 @@ final class UnansweredForwards {
         doubtedId = Math.min(doubtedId, id - 1);
     }
 
-    /** Removes the commands that are lost, and returns them in their order. */
+    /** Removes the commands that are lost, and returns them in their order. There must be a command. */
     List<Proposal> takeLost() {
-        if (forwarded.isEmpty()) {
-            return List.of();
-        }
         if (!isDoubting()) {
             doubt();
         }

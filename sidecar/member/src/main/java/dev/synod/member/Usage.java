@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It keeps one entry for each session and each grant, which the size of the state limits.
  */
-public final class Usage implements Part {
+public final class Usage extends Part {
     /** Further clients are counted together, which limits the number of time series. */
     static final int CLIENTS_MAX = 50;
     /** The waiting time of further waiters is not measured. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A step reads no state and no history for a watch, because clients choose their sizes. The watch becomes
  * {@link WatchNotice.Due} instead, and is silent until the driver asks for its {@link #report}.
  */
-final class Watches implements Part {
+final class Watches extends Part {
     /** What a watch must report before it gets further events. */
     private enum Debt {
         NONE,

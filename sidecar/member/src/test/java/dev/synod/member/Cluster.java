@@ -46,7 +46,13 @@ public final class Cluster {
     private static final long DELAY = MILLIS / 2;
     public static final Bytes SECRET = Bytes.of(new byte[32]);
 
-    private record Probe(PartHost host) implements Part {}
+    private static final class Probe extends Part {
+        private final PartHost host;
+
+        Probe(PartHost host) {
+            this.host = host;
+        }
+    }
 
     /** A member, and its output. */
     public final class Node {
@@ -111,7 +117,7 @@ public final class Cluster {
         }
 
         public PartHost host() {
-            return member.part(Probe.class).host();
+            return member.part(Probe.class).host;
         }
 
         public void step(MemberEvent... events) {

@@ -88,12 +88,8 @@ final class Acceptor {
         if (!ballot.epochIs(core.epoch()) || ballot.round() >= MessageValidation.NATURAL_MAX) {
             return false;
         }
-        for (MemberRef voter : core.electorate()) {
-            if (voter.number() == ballot.member()) {
-                return voter.uuid().equals(from);
-            }
-        }
-        return false;
+        MemberRef owner = core.configuration.voterNumbered(ballot.member());
+        return owner != null && owner.uuid().equals(from);
     }
 
     /**

@@ -147,9 +147,9 @@ public record Configuration(
 
     /** The voter with this number, or null. */
     public @Nullable MemberRef voterNumbered(int number) {
-        for (MemberRef voter : voters) {
-            if (voter.number() == number) {
-                return voter;
+        for (int i = 0; i < voters.size(); i++) {
+            if (voters.get(i).number() == number) {
+                return voters.get(i);
             }
         }
         return null;

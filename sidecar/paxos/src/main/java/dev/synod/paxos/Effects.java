@@ -57,10 +57,10 @@ public final class Effects {
         NOT_ALLOWED
     }
 
-    private final List<WalRecord> records = new ArrayList<>();
-    private final List<SnapshotAction> snapshotActions = new ArrayList<>();
-    private final List<Outgoing> outgoing = new ArrayList<>();
-    private final List<ReadOutcome> reads = new ArrayList<>();
+    private final ArrayList<WalRecord> records = new ArrayList<>();
+    private final ArrayList<SnapshotAction> snapshotActions = new ArrayList<>();
+    private final ArrayList<Outgoing> outgoing = new ArrayList<>();
+    private final ArrayList<ReadOutcome> reads = new ArrayList<>();
     private long batchSequence;
     private long decided;
     private long proposedFrom;
@@ -72,9 +72,11 @@ public final class Effects {
     /** Clears everything for the next step. */
     public void clear() {
         records.clear();
-        snapshotActions.clear();
         outgoing.clear();
-        reads.clear();
+        if (!isUsual()) {
+            snapshotActions.clear();
+            reads.clear();
+        }
         batchSequence = 0;
         decided = 0;
         proposedFrom = 0;
@@ -82,6 +84,11 @@ public final class Effects {
         refusal = null;
         refusalReason = null;
         fault = null;
+    }
+
+    /** Whether there are no actions for snapshots, no outcomes of reads, and no fault, as in most steps. */
+    public boolean isUsual() {
+        return snapshotActions.isEmpty() && reads.isEmpty() && fault == null;
     }
 
     /** Records of this step's batch; empty when nothing is to be written. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Followers {
     private final Core core;
-    private List<Progress> all = new ArrayList<>();
+    private ArrayList<Progress> all = new ArrayList<>();
 
     Followers(Core core) {
         this.core = core;

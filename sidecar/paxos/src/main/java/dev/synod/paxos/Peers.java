@@ -1,7 +1,6 @@
 package dev.synod.paxos;
 
 import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ final class Peers {
         }
     }
 
-    private final List<Memory> memories = new ArrayList<>();
+    private final ArrayList<Memory> memories = new ArrayList<>();
 
     Peers copy() {
         Peers copy = new Peers();

@@ -151,6 +151,9 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     long nextDeadlineNanos() {
+        if (connections.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
         for (Connection connection : held.values()) {
             if (maySendForNanos(connection) > 0) {
                 return host.nowNanos(); // its session was confirmed at the end of the step
@@ -325,6 +328,9 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     void tick() {
+        if (connections.isEmpty()) {
+            return;
+        }
         if (!held.isEmpty()) {
             List.copyOf(held.values()).forEach(this::updateHold);
         }

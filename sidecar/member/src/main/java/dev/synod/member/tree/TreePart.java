@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** The part of a member for the tree: its clients, and the duties of the leader. */
-public final class TreePart implements Part {
+public final class TreePart extends Part {
     private final TreeClients clients;
     private final TreeClock clock;
     private final TreePruner pruner;
