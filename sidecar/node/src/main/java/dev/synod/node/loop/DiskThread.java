@@ -71,10 +71,15 @@ final class DiskThread {
     private final Halt halt;
     private final LoopMeters meters;
     private final LinkedBlockingQueue<Job> jobs = new LinkedBlockingQueue<>();
+    /** The jobs of this turn that are no writes. */
+    private final ArrayDeque<Job> others = new ArrayDeque<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final CountDownLatch asked = new CountDownLatch(1);
     private final Thread thread;
     private final SnapshotThread snapshots;
+    /** The records of the batches of this turn, and the sequence of the last batch; 0 for none. */
+    private ArrayList<WalRecord> records = new ArrayList<>();
+    private long takenSequence;
     private @Nullable Listener listener;
     private volatile boolean abandoned;
     private volatile boolean writingSnapshot;
@@ -188,20 +193,24 @@ final class DiskThread {
     }
 
     private void turn() throws DiskFullException, InterruptedException {
-        ArrayDeque<Job> taken = new ArrayDeque<>();
         meters.delays().diskRests();
         Job first = next();
         beginWork();
-        if (first != null) {
-            taken.add(first);
+        for (Job job = first; job != null; job = jobs.poll()) {
+            if (job instanceof Job.Write write) {
+                take(write.batches());
+            } else {
+                others.add(job);
+            }
         }
-        jobs.drainTo(taken);
         if (abandoned) {
             stopping = true;
             return;
         }
-        writeAll(taken);
-        for (Job job : taken) {
+        if (takenSequence != 0) {
+            writeTaken();
+        }
+        for (Job job = others.poll(); job != null; job = others.poll()) {
             switch (job) {
                 case Job.Write write -> {}
                 case Job.Other other -> {
@@ -234,20 +243,14 @@ final class DiskThread {
         return jobs.poll(due - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
-    private void writeAll(Iterable<Job> taken) throws DiskFullException {
-        List<WalRecord> records = new ArrayList<>();
-        long last = 0;
-        for (Job job : taken) {
-            if (job instanceof Job.Write write) {
-                for (Batch batch : write.batches()) {
-                    records.addAll(batch.records());
-                    last = batch.sequence();
-                }
-            }
+    private void take(List<Batch> batches) {
+        for (int i = 0; i < batches.size(); i++) {
+            records.addAll(batches.get(i).records());
+            takenSequence = batches.get(i).sequence();
         }
-        if (last == 0) {
-            return;
-        }
+    }
+
+    private void writeTaken() throws DiskFullException {
         long from = System.nanoTime();
         append(records);
         volume.sync();
@@ -255,8 +258,10 @@ final class DiskThread {
         meters.synced(now - from, records.size());
         sealAtNanos = now + sealAfterNanos(now - from);
         if (listener != null) {
-            listener.durable(last);
+            listener.durable(takenSequence);
         }
+        records = new ArrayList<>();
+        takenSequence = 0;
         reportedBytes = NOT_REPORTED; // again, because the member subtracted entries that now count
         checkFull();
     }

@@ -188,7 +188,7 @@ public final class MemberHost {
     private final class Reporter implements DiskThread.Listener {
         @Override
         public void durable(long sequence) {
-            loop.post(() -> loop.durable(sequence));
+            loop.durable(sequence);
         }
 
         @Override

@@ -13,7 +13,6 @@ import dev.synod.node.core.Halt;
 import dev.synod.node.loop.NodeStatus.Phase;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Configuration;
-import dev.synod.paxos.Effects.Outgoing;
 import dev.synod.paxos.InvariantViolation;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Recovered;
@@ -64,13 +63,13 @@ public final class MemberLoop {
     private final Requests requests = new Requests();
     private final MemberEffects effects = new MemberEffects();
     private final StateMachine nothing = new StateMachine(new UUID(0, 0), StoreRegistry.ALL);
-    private List<MemberEvent> events = new ArrayList<>();
-    private List<MemberEvent> spare = new ArrayList<>();
+    private ArrayList<MemberEvent> events = new ArrayList<>();
+    private ArrayList<MemberEvent> spare = new ArrayList<>();
     private boolean drainDue;
     // Created once, because C1 takes about a microsecond to create a reference to a method.
     private final Runnable draining = this::drain;
-    private final Runnable stepping = this::step;
     private final Runnable waking = this::wake;
+    private final Runnable flushing = this::flush;
     private final TimeOfDay timeOfDay = new TimeOfDay();
     private volatile Phase phase = Phase.STARTING;
     private final List<PartClients> parts = new CopyOnWriteArrayList<>();
@@ -179,8 +178,12 @@ public final class MemberLoop {
 
     /** Can be called on any thread: runs {@code work} on the event loop, unless that has ended. */
     void post(Runnable work) {
+        execute(() -> guarded(work));
+    }
+
+    private void execute(Runnable work) {
         try {
-            loop.execute(() -> guarded(work));
+            loop.execute(work);
         } catch (RejectedExecutionException e) {
             LOG.debug("the event loop has ended before {}", work);
         }
@@ -208,10 +211,29 @@ public final class MemberLoop {
         add(new MemberEvent.LinkClosed(peer));
     }
 
+    /** Can be called on any thread: all batches up to {@code sequence} are durable. */
     void durable(long sequence) {
-        frames.durable(sequence);
-        sender.flush();
-        add(new MemberEvent.Durable(sequence));
+        execute(new Durable(sequence));
+    }
+
+    /** A class, because C1 asks the JVM for each lambda that captures values. */
+    private final class Durable implements Runnable {
+        private final long sequence;
+
+        Durable(long sequence) {
+            this.sequence = sequence;
+        }
+
+        @Override
+        public void run() {
+            try {
+                frames.durable(sequence);
+                sender.flush();
+                add(new MemberEvent.Durable(sequence));
+            } catch (Throwable e) {
+                broke(e);
+            }
+        }
     }
 
     void full(boolean full, long spaceBytes) {
@@ -246,14 +268,19 @@ public final class MemberLoop {
 
     private void drain() {
         drainDue = false;
-        if (member != null) {
-            guarded(stepping);
+        Member running = member;
+        if (running == null) {
+            return;
+        }
+        try {
+            step(running);
+        } catch (Throwable e) {
+            broke(e);
         }
     }
 
-    private void step() {
-        Member running = Objects.requireNonNull(member, "only a running member steps");
-        List<MemberEvent> happened = events;
+    private void step(Member running) {
+        ArrayList<MemberEvent> happened = events;
         events = spare;
         spare = happened;
         long from = System.nanoTime();
@@ -276,6 +303,39 @@ public final class MemberLoop {
         if (!effects.batches().isEmpty()) {
             disk.write(List.copyOf(effects.batches()));
         }
+        if (!effects.isUsual()) {
+            passOnSnapshots();
+        }
+        for (int i = 0; i < effects.outgoing().size(); i++) {
+            frames.send(effects.outgoing().get(i));
+        }
+        // Without new records, the frames only announce the decision for which the answers have waited.
+        boolean answersFirst = effects.batches().isEmpty() && !effects.answers().isEmpty();
+        if (!answersFirst) {
+            sender.flush();
+        }
+        for (int i = 0; i < effects.answers().size(); i++) {
+            MemberEffects.Answered answered = effects.answers().get(i);
+            requests.answered(answered.id(), answered.answer());
+        }
+        if (answersFirst) {
+            loop.execute(flushing); // behind the tasks with which gRPC writes the answers
+        }
+        if (!effects.isUsual()) {
+            tell(running.state());
+            noteFault();
+        }
+    }
+
+    private void flush() {
+        try {
+            sender.flush();
+        } catch (Throwable e) {
+            broke(e);
+        }
+    }
+
+    private void passOnSnapshots() {
         for (SnapshotAction action : effects.snapshotActions()) {
             snapshots.carryOut(action);
         }
@@ -283,11 +343,9 @@ public final class MemberLoop {
         if (wanted != null) {
             snapshots.write(wanted);
         }
-        for (Outgoing frame : effects.outgoing()) {
-            frames.send(frame);
-        }
-        sender.flush();
-        tell(running.state());
+    }
+
+    private void noteFault() {
         String found = effects.fault();
         if (found != null && effects.isOutdated()) {
             outdated(found);
@@ -297,9 +355,6 @@ public final class MemberLoop {
     }
 
     private void tell(StateMachine state) {
-        for (MemberEffects.Answered answered : effects.answers()) {
-            requests.answered(answered.id(), answered.answer());
-        }
         for (MemberEffects.ClaimNotice notice : effects.claimNotices()) {
             requests.told(notice);
         }
@@ -376,11 +431,15 @@ public final class MemberLoop {
     private void guarded(Runnable work) {
         try {
             work.run();
-        } catch (InvariantViolation e) {
-            halted(ExitCode.SOFTWARE, String.valueOf(e.getMessage()), e);
         } catch (Throwable e) {
-            halted(ExitCode.SOFTWARE, "the event loop broke: " + e, e);
+            broke(e);
         }
+    }
+
+    private void broke(Throwable cause) {
+        halted(ExitCode.SOFTWARE, cause instanceof InvariantViolation
+                ? String.valueOf(cause.getMessage())
+                : "the event loop broke: " + cause, cause);
     }
 
     /**
