@@ -25,6 +25,7 @@ import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.FairReads;
+import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.PeerRole;
@@ -123,7 +124,8 @@ public final class Ports implements AutoCloseable {
         int busy = CallLimits.DEFAULT.connectionsMax();
         this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
         // Some agents have a second connection for tunnels. Members must get in even then.
-        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy));
+        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy),
+                Shortcut::prepare);
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));
     }

@@ -59,7 +59,7 @@ public final class PeerLinks implements FrameSender {
     private final Map<UUID, Peer> peers = new HashMap<>();
     private final MembershipCheck belonging = new MembershipCheck(System::nanoTime);
     /** The lanes with frames that wait for {@link #flush}. */
-    private final List<PeerLane> due = new ArrayList<>();
+    private final ArrayList<PeerLane> due = new ArrayList<>();
     private final RosterService roster = new RosterService();
     private @Nullable InetSocketAddress listening;
     private PeerSecurity security = PeerSecurity.NONE;
@@ -163,7 +163,9 @@ public final class PeerLinks implements FrameSender {
     /** The peer with the most bytes is first: it probably also gets answers, for which its clients wait. */
     @Override
     public void flush() {
-        due.sort(BY_BYTES);
+        if (due.size() > 1) {
+            due.sort(BY_BYTES);
+        }
         while (!due.isEmpty()) {
             due.removeLast().flush();
         }

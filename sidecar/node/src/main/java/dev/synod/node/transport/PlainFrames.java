@@ -1,7 +1,9 @@
 package dev.synod.node.transport;
 
+import dev.synod.node.socket.Shortcut;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -11,6 +13,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     private static final short CONTINUES = 1;
     /** A flag: marks the announcement, which carries no frame. */
     private static final short ANNOUNCES = 2;
+    private static final int FLAGS_AT = 4;
     private static final int HEADER_BYTES = 9;
     /** What every receiver of HTTP/2 accepts in one extension frame. */
     private static final int PART_BYTES_MAX = 16_384;
@@ -40,11 +44,17 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     private final ChannelHandlerContext http;
     private final Runnable onWritable;
+    private final Consumer<byte[]> received;
+    private final Shortcut.@Nullable Open shortcut;
     private boolean announced;
+    /** The parts of a long frame that have arrived. */
+    private @Nullable ByteArrayOutputStream begun;
 
-    private PlainFrames(ChannelHandlerContext http, Runnable onWritable) {
+    private PlainFrames(ChannelHandlerContext http, Consumer<byte[]> received, Runnable onWritable) {
         this.http = http;
+        this.received = received;
         this.onWritable = onWritable;
+        this.shortcut = Shortcut.open(http.channel(), this::takeWholeFrames);
     }
 
     /**
@@ -59,15 +69,15 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
             return null;
         }
         ChannelHandlerContext http = connection.pipeline().context(handler);
-        PlainFrames frames = new PlainFrames(http, onWritable);
-        handler.decoder().frameListener(frames.new Receiver(handler, received));
+        PlainFrames frames = new PlainFrames(http, received, onWritable);
+        handler.decoder().frameListener(frames.new Receiver(handler));
         connection.pipeline().addBefore(http.name(), null, frames);
         return frames;
     }
 
     /** Tells the member that opened the connection that this one knows these frames. */
     void announce() {
-        http.writeAndFlush(header(http.alloc().directBuffer(HEADER_BYTES), 0, ANNOUNCES));
+        http.writeAndFlush(Unpooled.wrappedBuffer(header(0, ANNOUNCES)));
     }
 
     // ---- sending ------------------------------------------------------------------------------------------
@@ -79,10 +89,30 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     /** Sends what the connection accepts, many frames in one write. */
     void send(FrameQueue queue, PeerMeters meters) {
+        if (queue.isEmpty() || sendByShortcut(queue, meters)) {
+            return;
+        }
         while (!queue.isEmpty() && http.channel().isWritable()) {
             http.write(next(queue, meters)); // past the handler of gRPC, to TLS or the socket
         }
         http.flush();
+    }
+
+    private boolean sendByShortcut(FrameQueue queue, PeerMeters meters) {
+        if (shortcut == null || queue.bytes() + (long) HEADER_BYTES * queue.size() > Shortcut.BYTES_MAX) {
+            return false;
+        }
+        ByteBuffer out = shortcut.buffer();
+        if (out == null) {
+            return false;
+        }
+        while (!queue.isEmpty()) {
+            byte[] frame = queue.next();
+            out.put(header(frame.length, 0)).put(frame);
+            meters.sent(frame.length);
+        }
+        shortcut.write();
+        return true;
     }
 
     private ByteBuf next(FrameQueue queue, PeerMeters meters) {
@@ -104,13 +134,14 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         do {
             int bytes = Math.min(frame.length - from, PART_BYTES_MAX);
             int flags = from + bytes < frame.length ? CONTINUES : 0;
-            header(out, bytes, flags).writeBytes(frame, from, bytes);
+            out.writeBytes(header(bytes, flags)).writeBytes(frame, from, bytes);
             from += bytes;
         } while (from < frame.length);
     }
 
-    private static ByteBuf header(ByteBuf out, int bytes, int flags) {
-        return out.writeMedium(bytes).writeByte(TYPE).writeByte(flags).writeInt(0);
+    /** The length in three bytes, the type, the flags, and the stream 0. */
+    private static byte[] header(int bytes, int flags) {
+        return new byte[] {0, (byte) (bytes >> Byte.SIZE), (byte) bytes, TYPE, (byte) flags, 0, 0, 0, 0};
     }
 
     @Override
@@ -123,14 +154,26 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     // ---- receiving ----------------------------------------------------------------------------------------
 
-    private final class Receiver extends Http2FrameListenerDecorator {
-        private final Consumer<byte[]> frames;
-        /** The parts of a long frame that have arrived. */
-        private @Nullable ByteArrayOutputStream begun;
+    /** Takes frames that have one part and no flags, up to the first other one. */
+    private void takeWholeFrames(ByteBuffer in) {
+        while (begun == null && in.remaining() >= HEADER_BYTES) {
+            int at = in.position();
+            int lengthAndType = in.getInt(at);
+            int bytes = lengthAndType >>> Byte.SIZE;
+            if ((byte) lengthAndType != TYPE || in.get(at + FLAGS_AT) != 0
+                    || bytes > in.remaining() - HEADER_BYTES) {
+                return;
+            }
+            byte[] frame = new byte[bytes];
+            in.position(at + HEADER_BYTES).get(frame);
+            announced = true;
+            received.accept(frame);
+        }
+    }
 
-        Receiver(Http2ConnectionHandler handler, Consumer<byte[]> frames) {
+    private final class Receiver extends Http2FrameListenerDecorator {
+        Receiver(Http2ConnectionHandler handler) {
             super(handler.decoder().frameListener());
-            this.frames = frames;
         }
 
         @Override
@@ -147,7 +190,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
             boolean continues = (flags.value() & CONTINUES) != 0;
             ByteArrayOutputStream whole = begun;
             if (whole == null && !continues) {
-                frames.accept(part);
+                received.accept(part);
                 return;
             }
             whole = whole == null ? new ByteArrayOutputStream(2 * PART_BYTES_MAX) : whole;
@@ -158,7 +201,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
             whole.writeBytes(part);
             begun = continues ? whole : null;
             if (!continues) {
-                frames.accept(whole.toByteArray());
+                received.accept(whole.toByteArray());
             }
         }
     }
