@@ -9,6 +9,7 @@ import dev.synod.node.rpc.Resumption;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
 import io.grpc.Context;
+import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -25,6 +26,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +39,7 @@ final class Forwarding {
     static final Marshaller<byte[]> BYTES = new Marshaller<>() {
         @Override
         public InputStream stream(byte[] value) {
-            return new ByteArrayInputStream(value);
+            return new Whole(value);
         }
 
         @Override
@@ -52,6 +54,18 @@ final class Forwarding {
             }
         }
     };
+
+    /** gRPC would copy any other stream through a new buffer of 8 KiB. */
+    private static final class Whole extends ByteArrayInputStream implements Drainable {
+        Whole(byte[] message) {
+            super(message);
+        }
+
+        @Override
+        public int drainTo(OutputStream out) throws IOException {
+            return (int) transferTo(out);
+        }
+    }
 
     private final CoreDriver driver;
     private final Supplier<SessionKeyFilter> application;
