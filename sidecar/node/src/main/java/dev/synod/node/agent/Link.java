@@ -4,7 +4,9 @@ import dev.synod.agent.LinkEvent;
 import dev.synod.agent.Roster;
 import dev.synod.agent.Target;
 import dev.synod.node.core.HostPort;
+import dev.synod.node.socket.NeededFlushes;
 import dev.synod.node.socket.Sockets;
+import dev.synod.node.socket.SpareBuffers;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
 import dev.synod.transport.v1.WatchRosterResponse;
@@ -56,6 +58,9 @@ public final class Link {
     private final ManagedChannel channel;
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
+    private final SharedCalls shared;
+    /** The last write that did not fit into the shared stream. */
+    private @Nullable MemberRequest<?> separate;
     private @Nullable ManagedChannel tunnels;
     private int openTunnels;
 
@@ -68,6 +73,7 @@ public final class Link {
         this.eventLoop = eventLoop;
         this.events = events;
         this.channel = connect();
+        this.shared = new SharedCalls(channel);
         ask(HealthGrpc.getWatchMethod(), READY,
                 health -> events
                         .accept(new LinkEvent.Reported(number, health.getStatus() == ServingStatus.SERVING)),
@@ -86,6 +92,7 @@ public final class Link {
                 .eventLoopGroup(eventLoop)
                 .channelFactory(this::socket, InetSocketAddress.class)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+                .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .executor(eventLoop)
                 .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
@@ -101,9 +108,15 @@ public final class Link {
         socket.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext context) {
-                context.pipeline().remove(this);
                 context.fireChannelActive();
                 events.accept(new LinkEvent.Connected(number));
+            }
+
+            // Only now has gRPC added its handler for TLS.
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object bytes) {
+                NeededFlushes.addTo(context.pipeline().remove(this));
+                context.fireChannelRead(bytes);
             }
         });
         return socket;
@@ -153,6 +166,17 @@ public final class Link {
         return channel.newCall(method, options);
     }
 
+    /** Returns the shared stream if a short call can use it now. It must not overtake an earlier write. */
+    @Nullable
+    SharedCalls shared() {
+        return (separate == null || separate.hasEnded()) && shared.isReady() ? shared : null;
+    }
+
+    /** Notes a write that does not fit into the shared stream. */
+    void sendsSeparately(MemberRequest<?> write) {
+        separate = write;
+    }
+
     /** The name of the member, for people. */
     String name() {
         return target.name();
@@ -183,6 +207,7 @@ public final class Link {
     /** See {@link dev.synod.agent.LinkEffect.Retire}. */
     void retire() {
         reports.cancel(null);
+        shared.retire();
         channel.shutdown();
         endTunnels();
     }

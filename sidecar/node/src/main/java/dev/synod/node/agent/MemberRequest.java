@@ -37,7 +37,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
     private final ClientCall<byte[], R> call;
     private final boolean unary;
     private boolean sent;
-    private Status status = Status.OK;
+    private @Nullable Status status;
 
     /** @param answers receives the first answer, and one more after each {@link #readOn} */
     MemberRequest(CoreDriver driver, long number, Link link, MethodDescriptor<byte[], R> method,
@@ -49,6 +49,18 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         this.unary = method.getType() == MethodType.UNARY;
         this.call = link.newCall(method,
                 CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
+    }
+
+    /** A call in the shared stream of the link. */
+    MemberRequest(CoreDriver driver, long number, Link link, ClientCall<byte[], R> shared,
+            Consumer<R> answers) {
+        this.driver = driver;
+        this.number = number;
+        this.link = link;
+        this.answers = answers;
+        this.unary = true;
+        this.call = shared;
+        this.sent = true;
     }
 
     void start(Metadata headers, byte[] request) {
@@ -76,6 +88,10 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         call.cancel("the agent no longer needs the call", null);
     }
 
+    boolean hasEnded() {
+        return status != null;
+    }
+
     /** The name of the member, for errors. */
     String member() {
         return link.name();
@@ -83,7 +99,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     /** Why the call has ended without its result, for errors. */
     String whyLost() {
-        return status.isOk()
+        return status == null || status.isOk()
                 ? "the agent has changed to another member"
                 : String.valueOf(status.getDescription());
     }

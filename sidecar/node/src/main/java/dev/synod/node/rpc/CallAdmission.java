@@ -108,7 +108,9 @@ final class CallAdmission {
             wrong = places.take(opened);
             if (wrong == null) {
                 connection.count(opened, 1);
-                open.add(opened);
+                if (!opened.isStreamOfAgent()) {
+                    open.add(opened);
+                }
                 return opened.begin(headers);
             }
         }

@@ -3,8 +3,6 @@ package dev.synod.node.rpc;
 import dev.synod.coordination.v1.CallServiceGrpc;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
 import io.grpc.MethodDescriptor.MethodType;
-import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.util.HashMap;
@@ -31,12 +29,12 @@ final class CallStreams {
     }
 
     /** Returns the service for calls to {@code services}. */
-    static ServerServiceDefinition of(List<ServerServiceDefinition> services,
-            List<ServerInterceptor> interceptors, CallLimits limits, ScheduledExecutorService eventLoop) {
+    static ServerServiceDefinition of(List<ServerServiceDefinition> services, CallLimits limits,
+            ScheduledExecutorService eventLoop) {
         var streams = new CallStreams(limits, eventLoop);
         for (ServerServiceDefinition service : services) {
             if (service.getServiceDescriptor().getName().startsWith(PACKAGE)) {
-                streams.add(ServerInterceptors.intercept(ReadableRequests.of(service), interceptors));
+                streams.add(service);
             }
         }
         return ServerServiceDefinition.builder(CallServiceGrpc.getServiceDescriptor())

@@ -102,10 +102,9 @@ public final class CommonApi {
         return limits;
     }
 
-    /** See {@link ServedApi#callStreams}. */
-    public ServerServiceDefinition callStreams(List<ServerServiceDefinition> services,
-            ServedApi.Trust trust) {
-        return CallStreams.of(services, interceptors(trust), limits, eventLoop);
+    /** The service for streams of calls to {@code services}, which must have their interceptors. */
+    ServerServiceDefinition callStreams(List<ServerServiceDefinition> services) {
+        return CallStreams.of(services, limits, eventLoop);
     }
 
     /** See {@link ServedApi#interceptors}. */

@@ -120,6 +120,11 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return kind;
     }
 
+    /** Whether it only carries the calls of an agent. It then counts as part of the connection. */
+    boolean isStreamOfAgent() {
+        return kind == CallKind.CALLS && connection.isOfAgent();
+    }
+
     Connection connection() {
         return connection;
     }
@@ -399,9 +404,13 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return true;
     }
 
-    /** Resets the call if its client has not read all sent data, and returns whether it did. */
+    /**
+     * Resets the call if its client has not read all sent data, and returns whether it did. The stream of an
+     * agent stays: its answers are short, and its other calls would lose their places in the queues of locks.
+     */
     boolean discardUnread() {
-        return cost > 0 && context != null && PartialRequests.reset(context);
+        boolean isInStreamOfAgent = connection.isOfAgent() && delegate() instanceof LocalCall;
+        return cost > 0 && !isInStreamOfAgent && context != null && PartialRequests.reset(context);
     }
 
     private void giveBack() {

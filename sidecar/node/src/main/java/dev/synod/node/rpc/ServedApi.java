@@ -37,7 +37,10 @@ public interface ServedApi {
 
     /** The service that carries calls to the coordination services over one stream. */
     default ServerServiceDefinition callStreams(Trust trust) {
-        return common().callStreams(services(), trust);
+        return common().callStreams(services().stream()
+                .map(service -> ServerInterceptors.intercept(ReadableRequests.of(service),
+                        interceptors(trust)))
+                .toList());
     }
 
     /** The interceptors, in the order for {@link ServerBuilder#intercept}. */
@@ -114,15 +117,14 @@ public interface ServedApi {
      * @param checked adds the check of the client's role to a service
      */
     default void serveAgentsBy(NettyServerBuilder server, UnaryOperator<ServerServiceDefinition> checked) {
-        // The gate refuses calls long before this number is open, so that heartbeats never wait for a stream.
-        server.directExecutor().maxConcurrentCallsPerConnection(2 * limits().callsMax())
+        server.directExecutor().maxConcurrentCallsPerConnection(limits().callsOfAgentMax())
                 .maxRstFramesPerWindow(Integer.MAX_VALUE, 1)
                 .addTransportFilter(Connection.OF_AGENTS).addTransportFilter(transportFilter())
                 .addStreamTracerFactory(common().partialRequests());
-        for (ServerServiceDefinition service : services()) {
-            server.addService(checked.apply(
-                    ServerInterceptors.intercept(ReadableRequests.of(service),
-                            interceptors(Trust.CONNECTION))));
-        }
+        UnaryOperator<ServerServiceDefinition> guarded = service -> checked.apply(
+                ServerInterceptors.intercept(ReadableRequests.of(service), interceptors(Trust.CONNECTION)));
+        List<ServerServiceDefinition> services = services().stream().map(guarded).toList();
+        services.forEach(server::addService);
+        server.addService(guarded.apply(common().callStreams(services)));
     }
 }

@@ -299,7 +299,7 @@ class CallStreamTest {
         @SuppressWarnings("unchecked") // the service has only this method
         private ServerCall.Listener<ExchangeCallsRequest> open() {
             var method = (ServerMethodDefinition<ExchangeCallsRequest, ExchangeCallsResponse>) CallStreams
-                    .of(List.of(), List.of(), CallLimits.DEFAULT, new DefaultEventLoop())
+                    .of(List.of(), CallLimits.DEFAULT, new DefaultEventLoop())
                     .getMethod(getMethodDescriptor().getFullMethodName());
             return method.getServerCallHandler().startCall(this, new Metadata());
         }

@@ -20,6 +20,8 @@ import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
@@ -95,7 +97,17 @@ public final class ServedCoordinator implements AutoCloseable {
         this(Form.MEMBER, settings, sockets);
     }
 
+    /** An agent, whose calls pass {@code roleCheck} at the member. */
+    public ServedCoordinator(ServerInterceptor roleCheck) {
+        this(Form.AGENT, ApiSettings.of("orders", "orders-0", null), Sockets.fastest(), List.of(roleCheck));
+    }
+
     public ServedCoordinator(Form form, ApiSettings settings, Sockets sockets) {
+        this(form, settings, sockets, List.of());
+    }
+
+    private ServedCoordinator(Form form, ApiSettings settings, Sockets sockets,
+            List<ServerInterceptor> roleChecks) {
         group = new MultiThreadIoEventLoopGroup(1, task -> {
             var thread = new Thread(task, "event-loop");
             thread.setUncaughtExceptionHandler((t, e) -> defects.add(e));
@@ -103,14 +115,15 @@ public final class ServedCoordinator implements AutoCloseable {
         }, sockets.handlers());
         coordinator = new InMemoryCoordinator(group.next());
         api = new NativeApi(coordinator, settings, ready::get, peer -> false, peer -> "", group.next());
-        sidecar = form == Form.MEMBER ? api : agent(settings);
+        sidecar = form == Form.MEMBER ? api : agent(settings, roleChecks);
         server = serve(sidecar, 0);
         channel = connect();
     }
 
     /** Starts an agent, and waits for its connection. It passes encoded requests, so only tokens apply. */
-    private Agent agent(ApiSettings settings) {
-        int port = listen(0, builder -> api.serveAgentsBy(builder, service -> service)).getPort();
+    private Agent agent(ApiSettings settings, List<ServerInterceptor> roleChecks) {
+        int port = listen(0, builder -> api.serveAgentsBy(builder,
+                service -> ServerInterceptors.intercept(service, roleChecks))).getPort();
         var member = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         var agent = new Agent(settings, new AgentSettings(List.of(member)), () -> null, group.next());
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(agent::connected);
@@ -186,6 +199,11 @@ public final class ServedCoordinator implements AutoCloseable {
 
     public Server server() {
         return server;
+    }
+
+    /** The server that an agent calls. */
+    public Server portOfAgents() {
+        return servers.getFirst();
     }
 
     public int port() {
