@@ -46,6 +46,21 @@ make_work() {
     trap 'exit 130' INT TERM
 }
 
+# with_jdk DISTRIBUTION COPY [JVM_OPTION]...: copies a folder distribution, with a complete JDK as its runtime.
+with_jdk() {
+    local shipped=$1 home=$2 options
+    mkdir -p "$home/lib"
+    cp -R "$shipped/bin" "$home/"
+    find "$shipped/lib" -maxdepth 1 -type f ! -name '*.aot' -exec ln -s -t "$home/lib" {} +
+    ln -s "$SYNOD_JDK" "$home/runtime"
+    # Netty's libraries for sockets and TLS are part of the shipped runtime. Without them, the members would be slower.
+    find "$shipped/runtime/lib" -name 'libnetty*' -exec ln -s -t "$home/lib" {} +
+    for options in lib/{sidecar,agent}.options; do
+        rm "$home/$options"
+        { cat "$shipped/$options" && printf '"%s"\n' "-Djava.library.path=$home/lib" "${@:3}"; } >"$home/$options"
+    done
+}
+
 # Runs a command in a separate network namespace for at most three hours, and exits with its status.
 run_apart() {
     local status
