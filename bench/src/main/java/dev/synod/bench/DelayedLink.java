@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import dev.synod.bench.cluster.Network;
 import dev.synod.launcher.Certificate;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -60,8 +61,8 @@ final class DelayedLink {
         int status = (int) function("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS))
                 .invokeExact(device, TUNSETIFF, request);
         if (status != 0 || new ProcessBuilder("sh", "-c",
-                "ip address add 192.0.2.1/30 dev %1$s && ip link set %1$s mtu %2$s txqueuelen %3$s up"
-                        .formatted(DEVICE, PACKET_BYTES, PACKETS_MAX))
+                "ip address add %2$s/30 dev %1$s && ip link set %1$s mtu %3$s txqueuelen %4$s up"
+                        .formatted(DEVICE, Network.NEAR_END, PACKET_BYTES, PACKETS_MAX))
                 .inheritIO().start().waitFor() != 0) {
             throw new IOException("a TUN device cannot be created; this needs access to /dev/net/tun");
         }

@@ -15,6 +15,9 @@ public enum Network {
      */
     DISTANT("0.0.0.0", Certificate.ADDRESS);
 
+    /** The address of this machine on the link with the delay. */
+    public static final String NEAR_END = "192.0.2.1";
+
     /** The address on which members listen. */
     final String listened;
     /** The address at which others reach them. */

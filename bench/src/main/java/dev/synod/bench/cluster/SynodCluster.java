@@ -8,6 +8,7 @@ import dev.synod.client.Operation;
 import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
+import dev.synod.launcher.Await;
 import dev.synod.launcher.Credentials;
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
@@ -160,6 +161,9 @@ public final class SynodCluster implements Cluster {
 
     @Override
     public void create() throws IOException {
+        if (network == Network.DISTANT) {
+            Zone.separate();
+        }
         for (int i = 0; i < members.size(); i++) {
             start(i);
         }
@@ -171,6 +175,9 @@ public final class SynodCluster implements Cluster {
                 launchAgent(distribution.startedBy(prefix, work.resolve("zone-of-" + member)), members);
             }
             agents.forEach(SidecarProcess::awaitReady);
+            // On a busy machine, an agent cannot tell which member is nearest, and tries again after 45 s.
+            Await.until("the agents to move to the members of their zones", Duration.ofSeconds(1),
+                    Duration.ofMinutes(5), () -> nearAgents() == members.size());
         }
     }
 
@@ -227,7 +234,7 @@ public final class SynodCluster implements Cluster {
     }
 
     /** With zones, the number of agents that have sent most of their bytes to the member of their zone. */
-    public int nearAgents() throws IOException {
+    public int nearAgents() {
         int near = 0;
         for (int i = 0; i < members.size(); i++) {
             near += Zone.busiestPort(agents.get(i).handle()) == members.get(i).port(Port.PEERS) ? 1 : 0;
