@@ -80,9 +80,9 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
                 new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer)));
         boolean isShort =
                 whole.length <= SharedCalls.REQUEST_BYTES_MAX && SharedCalls.METHODS.contains(method.name());
-        SharedCalls shared = isShort ? link.shared() : null;
+        SharedCalls shared = link.shared();
         MemberRequest<byte[]> sending;
-        if (shared != null) {
+        if (isShort && shared.isReady()) {
             sending = new MemberRequest<>(driver, requestNumber, link,
                     shared.newCall(method.name(), application.name(), deadline), answers);
             sending.start(new Metadata(), whole);
@@ -91,9 +91,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
                     new MemberRequest<>(driver, requestNumber, link, method.descriptor(), deadline, answers);
             sending.start(SessionKeyFilter.headers(application.name()), whole);
             sending.halfClose();
-        }
-        if (method.writes() && !isShort) {
-            link.sendsSeparately(sending);
+            shared.bypassed();
         }
         attempt = sending;
         return sending;

@@ -20,7 +20,6 @@ import java.io.IOException;
 final class ForwardedMethod {
     private final MethodDescriptor<byte[], byte[]> descriptor;
     private final String name;
-    private final boolean writes;
     private final boolean reads;
     private final boolean acquires;
     private final boolean campaigns;
@@ -34,7 +33,6 @@ final class ForwardedMethod {
         this.descriptor = descriptor;
         this.name =
                 descriptor.getFullMethodName().substring(descriptor.getFullMethodName().lastIndexOf('.') + 1);
-        this.writes = method.kind() == CallKind.COMMAND;
         this.reads = method.repetition() == Method.Repetition.READS;
         this.acquires = method.kind() == CallKind.ACQUIRE;
         this.campaigns = method.kind() == CallKind.CAMPAIGN;
@@ -59,11 +57,6 @@ final class ForwardedMethod {
     /** The name in a stream of calls, such as {@code LockService/AcquireLock}. */
     String name() {
         return name;
-    }
-
-    /** Whether it is a change that neither acquires nor releases. */
-    boolean writes() {
-        return writes;
     }
 
     /**

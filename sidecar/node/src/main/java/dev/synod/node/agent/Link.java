@@ -59,8 +59,6 @@ public final class Link {
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
     private final SharedCalls shared;
-    /** The last write that did not fit into the shared stream. */
-    private @Nullable MemberRequest<?> separate;
     private @Nullable ManagedChannel tunnels;
     private int openTunnels;
 
@@ -166,15 +164,8 @@ public final class Link {
         return channel.newCall(method, options);
     }
 
-    /** Returns the shared stream if a short call can use it now. It must not overtake an earlier write. */
-    @Nullable
     SharedCalls shared() {
-        return (separate == null || separate.hasEnded()) && shared.isReady() ? shared : null;
-    }
-
-    /** Notes a write that does not fit into the shared stream. */
-    void sendsSeparately(MemberRequest<?> write) {
-        separate = write;
+        return shared;
     }
 
     /** The name of the member, for people. */

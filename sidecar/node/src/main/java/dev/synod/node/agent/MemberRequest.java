@@ -37,7 +37,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
     private final ClientCall<byte[], R> call;
     private final boolean unary;
     private boolean sent;
-    private @Nullable Status status;
+    private Status status = Status.OK;
 
     /** @param answers receives the first answer, and one more after each {@link #readOn} */
     MemberRequest(CoreDriver driver, long number, Link link, MethodDescriptor<byte[], R> method,
@@ -88,10 +88,6 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         call.cancel("the agent no longer needs the call", null);
     }
 
-    boolean hasEnded() {
-        return status != null;
-    }
-
     /** The name of the member, for errors. */
     String member() {
         return link.name();
@@ -99,7 +95,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     /** Why the call has ended without its result, for errors. */
     String whyLost() {
-        return status == null || status.isOk()
+        return status.isOk()
                 ? "the agent has changed to another member"
                 : String.valueOf(status.getDescription());
     }

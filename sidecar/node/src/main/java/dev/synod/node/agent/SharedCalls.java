@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * The stream that carries short writes, locks and releases to one member. Calls of their own would take a
  * fifth more processor time at the agent. The first such call opens the stream, and it is used when the
  * member has accepted it; members before release 0.10.0 refuse it. Used on the event loop.
+ *
+ * <p>Calls must keep their order as well as separate calls do. Streams with unsent bytes take turns of
+ * 16 KiB, in the order in which they began to wait. So the unsent calls of this stream must fit into one
+ * turn, and no separate call may be between them.
  */
 final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     /**
@@ -34,6 +38,12 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
      * the stream. The rest is for the other fields.
      */
     static final int REQUEST_BYTES_MAX = 896;
+
+    /** Half of a turn, which leaves room for the last call. */
+    private static final int UNSENT_BYTES_MAX = 8 << 10;
+
+    /** The flag and the length before each message. */
+    private static final int PREFIX_BYTES = 5;
 
     /** Their responses are short. Behind a long one, the member would not read releases and cancellations. */
     static final Set<String> METHODS = Set.of("LockService/AcquireLock", "LockService/CancelAcquire",
@@ -47,6 +57,8 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     private boolean accepted;
     private boolean retired;
     private long lastId;
+    /** The bytes since the stream last had no unsent ones. */
+    private long unsentBytes;
 
     SharedCalls(ManagedChannel channel) {
         this.channel = channel;
@@ -58,11 +70,20 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
             return false;
         }
         if (stream == null) {
-            stream = channel.newCall(CallServiceGrpc.getExchangeCallsMethod(), CallOptions.DEFAULT);
+            stream = channel.newCall(CallServiceGrpc.getExchangeCallsMethod(),
+                    CallOptions.DEFAULT.withOnReadyThreshold(1)); // ready only without unsent bytes
             stream.start(this, new Metadata());
             stream.request(Integer.MAX_VALUE);
         }
-        return accepted;
+        if (stream.isReady()) {
+            unsentBytes = 0;
+        }
+        return accepted && unsentBytes < UNSENT_BYTES_MAX;
+    }
+
+    /** Notes a separate call. Later calls must not join those that wait before it. */
+    void bypassed() {
+        unsentBytes = UNSENT_BYTES_MAX;
     }
 
     /** A unary call in the stream, which must be ready. Its headers are ignored. */
@@ -91,7 +112,9 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     }
 
     private void send(ExchangeCallsRequest.Builder message) {
-        Objects.requireNonNull(stream).sendMessage(message.build());
+        ExchangeCallsRequest built = message.build();
+        unsentBytes += PREFIX_BYTES + built.getSerializedSize();
+        Objects.requireNonNull(stream).sendMessage(built);
     }
 
     @Override

@@ -3,13 +3,14 @@ package dev.synod.node.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
+import dev.synod.coordination.v1.CallServiceGrpc;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
+import dev.synod.coordination.v1.ExchangeCallsResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
@@ -30,16 +31,20 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The stream in which an agent passes short calls to its member. */
 @Timeout(120)
 final class SharedCallsTest {
     private static final String STREAM = "ExchangeCalls";
+    /** Fits into one write of Netty. The end of such a write can also delay one of several separate calls. */
+    private static final int BURST = 50;
     private static final PutValueRequest SHORT = PutValueRequest.newBuilder().setKey("short").build();
     private static final PutValueRequest LARGE = PutValueRequest.newBuilder().setKey("large")
             .setValue(ByteString.copyFrom(new byte[SharedCalls.REQUEST_BYTES_MAX])).build();
@@ -129,20 +134,6 @@ final class SharedCallsTest {
     }
 
     @Test
-    void aShortWriteDoesNotOvertakeALargeOne() {
-        awaitStream();
-        served.coordinator.fallSilent();
-
-        Received<PutValueResponse> large = put(LARGE);
-        put(SHORT);
-        assertThat(check.calls).containsExactly("PutValue", "PutValue");
-
-        large.cancel();
-        served.coordinator.speakAgain();
-        awaitStream();
-    }
-
-    @Test
     void aCallWhoseResponseCanBeLongIsNotShared() {
         awaitStream();
 
@@ -151,16 +142,29 @@ final class SharedCallsTest {
         assertThat(check.calls).containsExactly("Commit");
     }
 
-    @Test
-    void aBurstOfShortWritesKeepsItsOrder() {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 7, BURST})
+    void aBurstOfWritesKeepsItsOrderIfSomeAreNotShared(int period) throws Exception {
         awaitStream();
-        var request = SHORT.toBuilder().setValue(ByteString.copyFrom(new byte[800])).build();
-        var values = ValueServiceGrpc.newFutureStub(served.channel);
+        var fits = SHORT.toBuilder().setValue(ByteString.copyFrom(new byte[800])).build();
+        var responses = new Received<ExchangeCallsResponse>();
+        // Separate calls of the application could already change their order on the way to the agent.
+        var requests = CallServiceGrpc.newStub(served.channel).exchangeCalls(responses);
 
-        var writes = Stream.generate(() -> values.putValue(request)).limit(1_000).toList();
+        // On the event loop, so that the agent gets many calls before it can send any.
+        served.loop().execute(() -> IntStream.range(0, BURST).forEach(i -> requests.onNext(
+                ExchangeCallsRequest.newBuilder().setCallId(i).setMethod("ValueService/PutValue")
+                        .setRequest((i % period == period - 1 ? LARGE : fits).toByteString()).build())));
 
-        assertThat(writes.stream().map(write -> Futures.getUnchecked(write).getRevision())).isSorted();
-        assertThat(check.calls).containsOnly("shared PutValue");
+        long[] revisions = new long[BURST];
+        for (int i = 0; i < BURST; i++) {
+            ExchangeCallsResponse response = responses.next();
+            revisions[(int) response.getCallId()] =
+                    PutValueResponse.parseFrom(response.getResponse()).getRevision();
+        }
+        assertThat(revisions).doesNotHaveDuplicates().isSorted();
+        assertThat(check.calls).contains("shared PutValue", "PutValue");
+        awaitStream();
     }
 
     @Test
