@@ -31,10 +31,13 @@ import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.PeerLinks;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -62,6 +65,7 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -208,6 +212,17 @@ public final class Ports implements AutoCloseable {
             served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));
+            server.addTransportFilter(new ServerTransportFilter() {
+                @Override
+                public Attributes transportReady(Attributes known) {
+                    Channel connection =
+                            peers.from(Objects.requireNonNull(known.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
+                    if (connection != null) {
+                        api.common().observe(connection);
+                    }
+                    return known;
+                }
+            });
         });
     }
 

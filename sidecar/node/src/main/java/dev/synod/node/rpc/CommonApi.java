@@ -14,6 +14,8 @@ import io.grpc.ServerTransportFilter;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -126,6 +128,11 @@ public final class CommonApi {
     /** Counts the bytes of partly received requests. */
     PartialRequests partialRequests() {
         return gate.requests();
+    }
+
+    /** Counts the unread requests of a connection on the port for agents. Call it before its first call. */
+    public void observe(Channel connection) {
+        gate.requests().observe(connection.pipeline().get(Http2ConnectionHandler.class));
     }
 
     /** See {@link ServedApi#transportFilter}. */

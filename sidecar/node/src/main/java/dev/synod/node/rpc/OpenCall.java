@@ -125,6 +125,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return kind == CallKind.CALLS && connection.isOfAgent();
     }
 
+    boolean isInStreamOfAgent() {
+        return connection.isOfAgent() && delegate() instanceof LocalCall;
+    }
+
     Connection connection() {
         return connection;
     }
@@ -404,13 +408,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return true;
     }
 
-    /**
-     * Resets the call if its client has not read all sent data, and returns whether it did. The stream of an
-     * agent stays: its answers are short, and its other calls would lose their places in the queues of locks.
-     */
+    /** Resets the call if its client has not read all sent data, and returns whether it did. */
     boolean discardUnread() {
-        boolean isInStreamOfAgent = connection.isOfAgent() && delegate() instanceof LocalCall;
-        return cost > 0 && !isInStreamOfAgent && context != null && PartialRequests.reset(context);
+        return cost > 0 && context != null && PartialRequests.reset(context);
     }
 
     private void giveBack() {
