@@ -33,9 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class GreedyAgentsTest {
     private static final int LARGE = 1_000_000;
     private static final int WINDOW_BYTES = 65_535;
-    /** Enough to fill the memory for answers with one large value each. */
-    private static final int CONNECTIONS = 12;
-    private static final GetValueRequest GET = GetValueRequest.newBuilder().setKey("large").build();
 
     @TempDir Path folder;
     private final List<ManagedChannel> channels = new ArrayList<>();
@@ -44,8 +41,6 @@ final class GreedyAgentsTest {
     @BeforeEach
     void start() throws StartException {
         member = new WholeMember(folder);
-        ValueServiceGrpc.newBlockingStub(member.channel).putValue(PutValueRequest.newBuilder().setKey("large")
-                .setValue(ByteString.copyFrom(new byte[LARGE])).build());
     }
 
     @AfterEach
@@ -54,59 +49,31 @@ final class GreedyAgentsTest {
         member.close();
     }
 
-    private ManagedChannel connect() {
+    /** Sends these calls in a stream of a new connection, and reads no response. */
+    private void sendUnread(int calls, String method, ByteString request) {
         channels.add(NettyChannelBuilder.forAddress("127.0.0.1", member.ports().ofPeers())
                 .flowControlWindow(WINDOW_BYTES).usePlaintext().build());
-        return channels.getLast();
-    }
-
-    /** Sends these calls in a stream, and reads no response yet. */
-    private static Received<ExchangeCallsResponse> sendUnread(ManagedChannel channel, int calls,
-            String method, ByteString request) {
-        var responses = new Received<ExchangeCallsResponse>(false);
-        var requests = CallServiceGrpc.newStub(channel).exchangeCalls(responses);
+        var requests = CallServiceGrpc.newStub(channels.getLast())
+                .exchangeCalls(new Received<ExchangeCallsResponse>(false));
         for (int i = 0; i < calls; i++) {
             requests.onNext(ExchangeCallsRequest.newBuilder().setCallId(i).setMethod(method)
                     .setRequest(request).build());
-        }
-        return responses;
-    }
-
-    private void readWhileMemoryIsShort() {
-        await().atMost(Cluster.PATIENCE).until(() -> member.api().unsentBytes() > 9 * LARGE);
-        var values = ValueServiceGrpc.newBlockingStub(member.channel).withDeadlineAfter(1, TimeUnit.MINUTES);
-        for (int i = 0; i < 5; i++) {
-            assertThat(values.getValue(GET).getValue().getValue().size()).isEqualTo(LARGE);
         }
     }
 
     @Test
     void unreadResponsesMakeWayForOtherClients() {
-        for (int i = 0; i < CONNECTIONS; i++) {
-            sendUnread(connect(), 8, "ValueService/GetValue", GET.toByteString());
+        var values = ValueServiceGrpc.newBlockingStub(member.channel).withDeadlineAfter(1, TimeUnit.MINUTES);
+        values.putValue(PutValueRequest.newBuilder().setKey("large")
+                .setValue(ByteString.copyFrom(new byte[LARGE])).build());
+        GetValueRequest get = GetValueRequest.newBuilder().setKey("large").build();
+        for (int i = 0; i < 12; i++) {
+            sendUnread(8, "ValueService/GetValue", get.toByteString());
         }
+        await().atMost(Cluster.PATIENCE).until(() -> member.api().unsentBytes() > 9 * LARGE);
 
-        readWhileMemoryIsShort();
-    }
-
-    @Test
-    void aStreamStaysIfTheOtherCallsOfItsConnectionFreeTheMemory() {
-        int puts = 10_000; // their responses exceed the window
-        ManagedChannel first = connect();
-        Received<ExchangeCallsResponse> responses = sendUnread(first, puts, "ValueService/PutValue",
-                PutValueRequest.newBuilder().setKey("short").build().toByteString());
-        await().atMost(Cluster.PATIENCE).until(() -> member.api().unsentBytes() > 0);
-        ValueServiceGrpc.newStub(first).getValue(GET, new Received<>(false));
-        await().atMost(Cluster.PATIENCE).until(() -> member.api().unsentBytes() > LARGE);
-        for (int i = 1; i < CONNECTIONS; i++) {
-            ValueServiceGrpc.newStub(connect()).getValue(GET, new Received<>(false));
-        }
-
-        readWhileMemoryIsShort();
-
-        responses.read(puts);
-        for (int i = 0; i < puts; i++) {
-            responses.next();
+        for (int i = 0; i < 5; i++) {
+            assertThat(values.getValue(get).getValue().getValue().size()).isEqualTo(LARGE);
         }
     }
 
@@ -114,7 +81,7 @@ final class GreedyAgentsTest {
     void streamsEndIfTheirUnreadRequestsExceedTheLimit() {
         int streams = 3 * CallLimits.DEFAULT.requestBytesMax() / LARGE;
         for (int i = 0; i < streams; i++) {
-            sendUnread(connect(), 2_000, "m".repeat(500), ByteString.EMPTY);
+            sendUnread(2_000, "m".repeat(500), ByteString.EMPTY);
         }
 
         try (HttpClient http = HttpClient.newHttpClient()) {

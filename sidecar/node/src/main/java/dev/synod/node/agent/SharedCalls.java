@@ -24,13 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stream that carries short writes, locks and releases to one member. Calls of their own would take a
- * fifth more processor time at the agent. The first such call opens the stream, and it is used when the
- * member has accepted it; members before release 0.10.0 refuse it. Used on the event loop.
- *
- * <p>Calls must keep their order as well as separate calls do. Streams with unsent bytes take turns of
- * 16 KiB, in the order in which they began to wait. So the unsent calls of this stream must fit into one
- * turn, and no separate call may be between them.
+ * The stream that carries short writes and releases to one member. Calls of their own would take a fifth more
+ * processor time at the agent. The first such call opens the stream, and it is used when the member has
+ * accepted it; members before release 0.10.0 refuse it. Used on the event loop.
  */
 final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     /**
@@ -39,16 +35,18 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
      */
     static final int REQUEST_BYTES_MAX = 896;
 
-    /** Half of a turn, which leaves room for the last call. */
-    private static final int UNSENT_BYTES_MAX = 8 << 10;
+    /**
+     * They do not wait for other clients, and their responses are short. A request for a lock would lose its
+     * place in the queue whenever the stream ends.
+     */
+    static final Set<String> METHODS = Set.of("LockService/ReleaseLock", "ElectionService/Proclaim",
+            "ElectionService/Resign", "ValueService/PutValue", "ValueService/DeleteValue");
 
-    /** The flag and the length before each message. */
-    private static final int PREFIX_BYTES = 5;
-
-    /** Their responses are short. Behind a long one, the member would not read releases and cancellations. */
-    static final Set<String> METHODS = Set.of("LockService/AcquireLock", "LockService/CancelAcquire",
-            "LockService/ReleaseLock", "ElectionService/Proclaim", "ElectionService/Resign",
-            "ValueService/PutValue", "ValueService/DeleteValue");
+    /**
+     * With more, separate calls could overtake these. HTTP/2 sends 16 KiB of a stream at a time, and a member
+     * stops reading a stream that has 4 KiB of unsent responses.
+     */
+    static final int OPEN_MAX = 4;
 
     private final ManagedChannel channel;
     private final Map<Long, Call> open = new HashMap<>();
@@ -57,8 +55,8 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     private boolean accepted;
     private boolean retired;
     private long lastId;
-    /** The bytes since the stream last had no unsent ones. */
-    private long unsentBytes;
+    /** Whether the stream takes no call until it has sent everything. */
+    private boolean draining;
 
     SharedCalls(ManagedChannel channel) {
         this.channel = channel;
@@ -76,14 +74,14 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
             stream.request(Integer.MAX_VALUE);
         }
         if (stream.isReady()) {
-            unsentBytes = 0;
+            draining = false;
         }
-        return accepted && unsentBytes < UNSENT_BYTES_MAX;
+        return accepted && !draining && open.size() < OPEN_MAX;
     }
 
-    /** Notes a separate call. Later calls must not join those that wait before it. */
+    /** Notes a separate call. Later calls would overtake it if they joined unsent ones in the stream. */
     void bypassed() {
-        unsentBytes = UNSENT_BYTES_MAX;
+        draining = true;
     }
 
     /** A unary call in the stream, which must be ready. Its headers are ignored. */
@@ -112,9 +110,7 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
     }
 
     private void send(ExchangeCallsRequest.Builder message) {
-        ExchangeCallsRequest built = message.build();
-        unsentBytes += PREFIX_BYTES + built.getSerializedSize();
-        Objects.requireNonNull(stream).sendMessage(built);
+        Objects.requireNonNull(stream).sendMessage(message.build());
     }
 
     @Override
@@ -177,6 +173,7 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
         public void cancel(@Nullable String why, @Nullable Throwable cause) {
             if (open.remove(request.getCallId()) != null) {
                 send(ExchangeCallsRequest.newBuilder().setCallId(request.getCallId()));
+                draining = true; // its bytes may be unsent, although it no longer counts as open
                 endIfRetired();
             }
         }

@@ -218,23 +218,15 @@ final class CallAdmission {
         for (OpenCall<?, ?> call : unread) {
             cut += call.refuseWaiting() ? 1 : 0;
         }
-        // The stream of an agent comes last: all its calls would lose their places in the queues of locks.
-        int reset = discard(unread.stream().filter(call -> !call.isInStreamOfAgent()).toList());
-        cut += reset > 0 ? reset : discard(unread);
+        for (OpenCall<?, ?> call : unread) {
+            cut += call.discardUnread() ? 1 : 0;
+        }
         if (cut > 0) {
             LOG.warn("""
                     {} calls of {} connections were cancelled: their clients have read too little for {} ms, \
                     and other clients need the memory""",
                     cut, of.size(), limits.unreadMax().toMillis());
         }
-    }
-
-    private static int discard(List<OpenCall<?, ?>> unread) {
-        int reset = 0;
-        for (OpenCall<?, ?> call : unread) {
-            reset += call.discardUnread() ? 1 : 0;
-        }
-        return reset;
     }
 
     int openCalls() {

@@ -81,12 +81,4 @@ public record CallLimits(
     public int callsOfConnectionMax() {
         return sessionsMax + WATCH_METHODS * watchesMax + waitsMax + SHORT_CALLS_MAX;
     }
-
-    /**
-     * The same for the connection of an agent. Calls are refused long before this number is open, so that
-     * heartbeats and releases never wait.
-     */
-    int callsOfAgentMax() {
-        return 2 * callsMax;
-    }
 }

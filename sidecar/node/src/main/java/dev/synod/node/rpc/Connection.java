@@ -100,8 +100,7 @@ public final class Connection {
         this.socket = socket;
         this.keyFilter = isShared ? SessionKeyFilter.ofMany(this) : SessionKeyFilter.of(this);
         this.name = isShared ? SessionKeyFilter.MANY : NAMES.incrementAndGet();
-        this.streamed =
-                new StreamedCalls(isOfAgent ? limits.callsOfAgentMax() : limits.callsOfConnectionMax());
+        this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
         if (socket != null) {
             socket.onPartOfAnswerSent(share::progress);
         }

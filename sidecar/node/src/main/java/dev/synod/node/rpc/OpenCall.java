@@ -125,10 +125,6 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return kind == CallKind.CALLS && connection.isOfAgent();
     }
 
-    boolean isInStreamOfAgent() {
-        return connection.isOfAgent() && delegate() instanceof LocalCall;
-    }
-
     Connection connection() {
         return connection;
     }

@@ -117,7 +117,8 @@ public interface ServedApi {
      * @param checked adds the check of the client's role to a service
      */
     default void serveAgentsBy(NettyServerBuilder server, UnaryOperator<ServerServiceDefinition> checked) {
-        server.directExecutor().maxConcurrentCallsPerConnection(limits().callsOfAgentMax())
+        // The gate refuses calls long before this number is open, so that heartbeats never wait for a stream.
+        server.directExecutor().maxConcurrentCallsPerConnection(2 * limits().callsMax())
                 .maxRstFramesPerWindow(Integer.MAX_VALUE, 1)
                 .addTransportFilter(Connection.OF_AGENTS).addTransportFilter(transportFilter())
                 .addStreamTracerFactory(common().partialRequests());

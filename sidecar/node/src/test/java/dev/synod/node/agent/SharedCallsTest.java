@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Empty;
 import dev.synod.coordination.v1.AcquireLockRequest;
-import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CallServiceGrpc;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
 import dev.synod.coordination.v1.ExchangeCallsResponse;
-import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -27,7 +24,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -43,6 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 final class SharedCallsTest {
     private static final String STREAM = "ExchangeCalls";
+    private static final Metadata.Key<String> APPLICATION =
+            Metadata.Key.of("synod-application", Metadata.ASCII_STRING_MARSHALLER);
     /** Fits into one write of Netty. The end of such a write can also delay one of several separate calls. */
     private static final int BURST = 50;
     private static final PutValueRequest SHORT = PutValueRequest.newBuilder().setKey("short").build();
@@ -55,6 +53,7 @@ final class SharedCallsTest {
     /** Stands where a member checks the certificate of an agent. */
     private static final class Check implements ServerInterceptor {
         final List<String> calls = new CopyOnWriteArrayList<>();
+        final List<String> applications = new CopyOnWriteArrayList<>();
         volatile String refused = "";
         volatile Status refusal = Status.PERMISSION_DENIED;
         volatile @Nullable ServerCall<?, ?> stream;
@@ -66,6 +65,7 @@ final class SharedCallsTest {
             String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
             if (!method.equals("Check")) {
                 calls.add(call instanceof LocalCall ? "shared " + method : method);
+                applications.add(String.valueOf(headers.get(APPLICATION)));
             }
             if (method.equals(refused)) {
                 call.close(refusal, new Metadata());
@@ -134,12 +134,28 @@ final class SharedCallsTest {
     }
 
     @Test
-    void aCallWhoseResponseCanBeLongIsNotShared() {
+    void callsThatCanWaitOrHaveLongResponsesAreNotShared() {
+        AttachedSession holder = served.session("holder");
+        holder.received().next();
         awaitStream();
 
         served.values().commit(CommitRequest.getDefaultInstance());
+        served.locks().acquireLock(AcquireLockRequest.newBuilder().setName("report")
+                .setSessionId(holder.id()).setOwnerId("first").build());
 
-        assertThat(check.calls).containsExactly("Commit");
+        assertThat(check.calls).containsExactly("Commit", "AcquireLock");
+    }
+
+    @Test
+    void theStreamHasOnlyAFewOpenCalls() {
+        awaitStream();
+        served.coordinator.fallSilent();
+
+        for (int i = 0; i <= SharedCalls.OPEN_MAX; i++) {
+            put(SHORT);
+        }
+
+        assertThat(check.calls).containsOnlyOnce("PutValue").endsWith("PutValue");
     }
 
     @ParameterizedTest
@@ -170,17 +186,11 @@ final class SharedCallsTest {
     @Test
     void afterGoAwayTheStreamEndsWithItsLastCall() {
         awaitStream();
-        AttachedSession holder = served.session("holder");
-        holder.received().next();
-        var request = AcquireLockRequest.newBuilder().setName("report").setSessionId(holder.id());
-        served.locks().acquireLock(request.setOwnerId("first").build());
-        var waiter = new Received<AcquireLockResponse>();
-        LockServiceGrpc.newStub(served.channel).acquireLock(
-                request.setOwnerId("second").setWaitForever(Empty.getDefaultInstance()).build(), waiter);
-        await().until(() -> Collections.frequency(check.calls, "shared AcquireLock") == 2);
+        served.coordinator.fallSilent();
+        Received<PutValueResponse> open = put(SHORT);
 
         served.portOfAgents().shutdown();
-        waiter.cancel();
+        open.cancel();
 
         await().until(() -> check.isStreamComplete);
     }
@@ -251,21 +261,16 @@ final class SharedCallsTest {
     }
 
     @Test
-    void onlyTheApplicationOfASessionSeesItsKey() {
-        served.coordinator.raiseLevel();
+    void theMemberLearnsTheApplicationOfEachCall() {
         awaitStream();
-        AttachedSession holder = served.session("holder");
-        holder.received().next();
-        var request = AcquireLockRequest.newBuilder().setName("report").setSessionId(holder.id());
-        served.locks().acquireLock(request.setOwnerId("first").build());
-        request.setOwnerId("second");
+        check.applications.clear();
 
-        AcquireLockResponse own = served.locks().acquireLock(request.build());
-        AcquireLockResponse foreign =
-                LockServiceGrpc.newBlockingStub(served.connect()).acquireLock(request.build());
+        served.values().putValue(SHORT);
+        served.values().putValue(LARGE);
+        ValueServiceGrpc.newBlockingStub(served.connect()).putValue(SHORT);
 
-        assertThat(check.calls).doesNotContain("AcquireLock");
-        assertThat(own.getHolders(0).getClaimant().getSessionId()).isEqualTo(holder.id());
-        assertThat(foreign.getHolders(0).getClaimant().getSessionId()).isNotEqualTo(holder.id());
+        assertThat(check.calls).containsExactly("shared PutValue", "PutValue", "shared PutValue");
+        assertThat(check.applications.get(0)).isEqualTo(check.applications.get(1))
+                .isNotEqualTo(check.applications.get(2));
     }
 }
