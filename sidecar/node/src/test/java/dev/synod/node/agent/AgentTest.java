@@ -57,6 +57,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("whole")
 class AgentTest {
@@ -66,6 +68,7 @@ class AgentTest {
     private final ServedCoordinator first = new ServedCoordinator(Sockets.NIO);
     private final AtomicBoolean secondFit = new AtomicBoolean(false);
     private NativeApi second;
+    private Server firstServer;
     private Server secondServer;
     private Agent agent;
     private ManagedChannel channel;
@@ -73,9 +76,10 @@ class AgentTest {
     @BeforeEach
     void open() {
         second = first.another(SETTINGS, secondFit);
-        secondServer = first.serve(second, 0);
+        firstServer = first.serveAgents(first.api);
+        secondServer = first.serveAgents(second);
         agent = new Agent(SETTINGS,
-                new AgentSettings(List.of(local(first.port()), local(secondServer.getPort()))),
+                new AgentSettings(List.of(local(firstServer.getPort()), local(secondServer.getPort()))),
                 () -> null, first.loop());
         channel = first.connect(first.serve(agent, 0).getPort());
         await().until(this::connected);
@@ -230,7 +234,7 @@ class AgentTest {
     @Test
     void callsGoToAnotherMemberWhenTheFirstIsNoLongerReady() {
         moveToSecond();
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
 
         values().putValue(PutValueRequest.newBuilder().setKey("a").build());
 
@@ -257,7 +261,7 @@ class AgentTest {
         first.coordinator.play(first.api::readinessChanged);
         await().until(() -> !connected());
         var got = new Received<dev.synod.coordination.v1.GetValueResponse>();
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
         secondServer.shutdownNow();
 
         ValueServiceGrpc.newStub(channel).getValue(GetValueRequest.newBuilder().setKey("a").build(), got);
@@ -276,15 +280,20 @@ class AgentTest {
         await().until(() -> CompletableFuture.supplyAsync(
                 () -> first.api.status().join().calls(), first.group()).join() == 1);
 
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
 
         Shown shown = Shown.of(put.error());
         assertThat(shown.code()).isEqualTo(Status.Code.UNAVAILABLE);
         assertThat(shown.metadata()).containsEntry("maybe_applied", "true");
     }
 
-    @Test
-    void aWriteThatItsSessionRemembersIsMadeAgainElsewhere() {
+    /** The first write of a link is a separate call, and opens the stream that later ones share. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteThatItsSessionRemembersIsMadeAgainElsewhere(boolean shared) {
+        if (shared) {
+            values().putValue(PutValueRequest.newBuilder().setKey("earlier").build());
+        }
         AttachedSession session = session();
         session.received().next();
         first.coordinator.fallSilent();
@@ -297,7 +306,7 @@ class AgentTest {
         secondFit.set(true);
         first.coordinator.play(second::readinessChanged);
 
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
 
         assertThat(put.next().getRevision()).isPositive();
     }
@@ -360,7 +369,7 @@ class AgentTest {
                 .setTtl(Duration.newBuilder().setSeconds(1))));
         session.received().next();
         first.coordinator.play(() -> first.coordinator.keepAfterDetach(true));
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
 
         var beating = first.group().scheduleAtFixedRate(() -> session.heartbeat(1), 0, 100,
                 TimeUnit.MILLISECONDS);
@@ -446,7 +455,7 @@ class AgentTest {
         long generation = session.received().next().getAttached().getAttachGeneration();
         long token = locks().acquireLock(ask(session)).getFencingToken();
         ManagedChannel elsewhere = first.connect(first.serve(first.api, 0).getPort());
-        first.server().shutdownNow();
+        firstServer.shutdownNow();
         await().until(() -> !connected() && !CompletableFuture.supplyAsync(
                 () -> first.api.sessions().guarantees(session.id()), first.group()).join());
 

@@ -146,6 +146,11 @@ public final class ServedCoordinator implements AutoCloseable {
         return listen(port, builder -> served.serveBy(builder, ServedApi.Trust.TOKEN));
     }
 
+    /** Starts a server for agents in front of a member. */
+    public Server serveAgents(NativeApi member) {
+        return listen(0, builder -> member.serveAgentsBy(builder, service -> service));
+    }
+
     private Server listen(int port, Consumer<NettyServerBuilder> content) {
         var builder =
                 NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
