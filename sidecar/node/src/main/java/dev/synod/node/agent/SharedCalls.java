@@ -44,7 +44,7 @@ final class SharedCalls extends ClientCall.Listener<ExchangeCallsResponse> {
 
     /**
      * With more, separate calls could overtake these. HTTP/2 sends 16 KiB of a stream at a time, and a member
-     * stops reading a stream that has 4 KiB of unsent responses.
+     * stops reading a stream that has 32 KiB of unsent responses.
      */
     static final int OPEN_MAX = 4;
 
