@@ -7,7 +7,7 @@ from pathlib import Path
 from cluster import Cluster, require, until
 from driver import Command, Driver
 
-NAMESPACE, TTL_MS = "replicas", 4000
+NAMESPACE, TTL_MS = "replicas", 10_000
 _numbers = itertools.count(1)
 
 
