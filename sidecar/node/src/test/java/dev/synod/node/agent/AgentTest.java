@@ -76,8 +76,8 @@ class AgentTest {
     @BeforeEach
     void open() {
         second = first.another(SETTINGS, secondFit);
-        firstServer = first.serveAgents(first.api);
-        secondServer = first.serveAgents(second);
+        firstServer = first.serveAgents(first.api, List.of());
+        secondServer = first.serveAgents(second, List.of());
         agent = new Agent(SETTINGS,
                 new AgentSettings(List.of(local(firstServer.getPort()), local(secondServer.getPort()))),
                 () -> null, first.loop());

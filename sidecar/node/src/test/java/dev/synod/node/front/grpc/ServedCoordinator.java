@@ -122,8 +122,7 @@ public final class ServedCoordinator implements AutoCloseable {
 
     /** Starts an agent, and waits for its connection. It passes encoded requests, so only tokens apply. */
     private Agent agent(ApiSettings settings, List<ServerInterceptor> roleChecks) {
-        int port = listen(0, builder -> api.serveAgentsBy(builder,
-                service -> ServerInterceptors.intercept(service, roleChecks))).getPort();
+        int port = serveAgents(api, roleChecks).getPort();
         var member = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         var agent = new Agent(settings, new AgentSettings(List.of(member)), () -> null, group.next());
         await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2)).until(agent::connected);
@@ -147,8 +146,9 @@ public final class ServedCoordinator implements AutoCloseable {
     }
 
     /** Starts a server for agents in front of a member. */
-    public Server serveAgents(NativeApi member) {
-        return listen(0, builder -> member.serveAgentsBy(builder, service -> service));
+    public Server serveAgents(NativeApi member, List<ServerInterceptor> roleChecks) {
+        return listen(0, builder -> member.serveAgentsBy(builder,
+                service -> ServerInterceptors.intercept(service, roleChecks)));
     }
 
     private Server listen(int port, Consumer<NettyServerBuilder> content) {
@@ -200,10 +200,6 @@ public final class ServedCoordinator implements AutoCloseable {
                 .build();
         channels.add(connected);
         return connected;
-    }
-
-    public Server server() {
-        return server;
     }
 
     /** The server that an agent calls. */
