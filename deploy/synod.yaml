@@ -28,7 +28,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -62,7 +62,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -84,7 +84,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 # The operator's pods request the token themselves.
@@ -98,7 +98,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -121,7 +121,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -142,7 +142,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -202,7 +202,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -221,7 +221,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -238,7 +238,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -258,7 +258,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -278,7 +278,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -300,7 +300,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -322,7 +322,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -344,7 +344,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -368,7 +368,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -392,7 +392,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -410,7 +410,7 @@ spec:
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: synod
         app.kubernetes.io/part-of: synod
-        app.kubernetes.io/version: 0.10.0-SNAPSHOT
+        app.kubernetes.io/version: 0.11.0-SNAPSHOT
     spec:
       serviceAccountName: synod-operator
       automountServiceAccountToken: true
@@ -425,7 +425,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "synod/operator:0.10.0-SNAPSHOT"
+          image: "synod/operator:0.11.0-SNAPSHOT"
           imagePullPolicy: Never
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
@@ -439,7 +439,7 @@ spec:
             - name: SYNOD_OPERATOR_POD_LABELS
               value: "app.kubernetes.io/component=operator,app.kubernetes.io/instance=synod,app.kubernetes.io/name=synod"
             - name: SYNOD_OPERATOR_SIDECAR_IMAGE
-              value: "synod/sidecar:0.10.0-SNAPSHOT"
+              value: "synod/sidecar:0.11.0-SNAPSHOT"
             - name: SYNOD_OPERATOR_LEASE
               value: synod-operator
             - name: SYNOD_OPERATOR_LISTEN
@@ -521,7 +521,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:
@@ -606,7 +606,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.10.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:

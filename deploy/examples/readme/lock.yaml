@@ -15,6 +15,6 @@ spec:
       restartPolicy: Never
       containers:
         - name: app
-          image: synod/sidecar:0.10.0-SNAPSHOT
+          image: synod/sidecar:0.11.0-SNAPSHOT
           command: [synodctl, lock, run, schema, --, synodctl, kv, put, migrated, "yes"]
           resources: {requests: {cpu: 100m}}
