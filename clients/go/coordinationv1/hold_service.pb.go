@@ -142,7 +142,7 @@ type HoldRequest_Hold_ struct {
 }
 
 type HoldRequest_Drop_ struct {
-	// Sent when the work under a hold has ended, but at most one TTL after the end of its guarantee.
+	// Sent when the work under a hold has ended, however long that takes.
 	Drop *HoldRequest_Drop `protobuf:"bytes,4,opt,name=drop,proto3,oneof"`
 }
 
@@ -327,11 +327,12 @@ type HoldRequest_Open struct {
 	// The namespace of all holds; empty for "default".
 	Namespace string `protobuf:"bytes,3,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// The socket of the client. If it is the socket that the sidecar sees, the session ends 500 ms after the client
-	// has closed it, for example because the process was killed. Otherwise a session whose stream breaks ends one
-	// TTL after the last ping. A client that sets it must not close the socket while work runs under its holds.
-	// If the connection breaks, the work must stop within these 500 ms, unless the port of the sidecar refuses
-	// connections, or a pong had socket_differs.
-	Socket        *ClientSocket `protobuf:"bytes,4,opt,name=socket,proto3" json:"socket,omitempty"`
+	// has closed it and its witness, for example because the process was killed. Otherwise a session whose stream
+	// breaks ends one TTL after the last ping.
+	Socket *ClientSocket `protobuf:"bytes,4,opt,name=socket,proto3" json:"socket,omitempty"`
+	// Continues the session of a stream that has ended, instead of opening a new one. Such a stream accepts only
+	// ping and close, and ignores ttl and identity. If the session has ended, the stream fails with SESSION_EXPIRED.
+	Resume        *HoldRequest_Resume `protobuf:"bytes,5,opt,name=resume,proto3" json:"resume,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -394,18 +395,84 @@ func (x *HoldRequest_Open) GetSocket() *ClientSocket {
 	return nil
 }
 
+func (x *HoldRequest_Open) GetResume() *HoldRequest_Resume {
+	if x != nil {
+		return x.Resume
+	}
+	return nil
+}
+
+// A session whose stream has ended.
+type HoldRequest_Resume struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The key of the session, from opened.
+	SessionId int64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// The secret of the session, from opened.
+	Secret        []byte `protobuf:"bytes,2,opt,name=secret,proto3" json:"secret,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldRequest_Resume) Reset() {
+	*x = HoldRequest_Resume{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldRequest_Resume) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldRequest_Resume) ProtoMessage() {}
+
+func (x *HoldRequest_Resume) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldRequest_Resume.ProtoReflect.Descriptor instead.
+func (*HoldRequest_Resume) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 1}
+}
+
+func (x *HoldRequest_Resume) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+func (x *HoldRequest_Resume) GetSecret() []byte {
+	if x != nil {
+		return x.Secret
+	}
+	return nil
+}
+
 // Keeps the session alive, and asks for a guarantee.
 type HoldRequest_Ping struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number that is returned in the pong.
-	Sequence      int64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	Sequence int64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
+	// Only in a resumed session: the fencing tokens of the locks and leaderships under which work still runs, at most
+	// 1,024. The sidecar releases all others, leaves all queues, and deletes the bound keys after one TTL. Without
+	// any token, it releases nothing.
+	KeptTokens    []int64 `protobuf:"varint,2,rep,packed,name=kept_tokens,json=keptTokens,proto3" json:"kept_tokens,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HoldRequest_Ping) Reset() {
 	*x = HoldRequest_Ping{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -417,7 +484,7 @@ func (x *HoldRequest_Ping) String() string {
 func (*HoldRequest_Ping) ProtoMessage() {}
 
 func (x *HoldRequest_Ping) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -430,7 +497,7 @@ func (x *HoldRequest_Ping) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Ping.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Ping) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 1}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 2}
 }
 
 func (x *HoldRequest_Ping) GetSequence() int64 {
@@ -438,6 +505,13 @@ func (x *HoldRequest_Ping) GetSequence() int64 {
 		return x.Sequence
 	}
 	return 0
+}
+
+func (x *HoldRequest_Ping) GetKeptTokens() []int64 {
+	if x != nil {
+		return x.KeptTokens
+	}
+	return nil
 }
 
 // The names of locks that are held together.
@@ -451,7 +525,7 @@ type HoldRequest_LockSet struct {
 
 func (x *HoldRequest_LockSet) Reset() {
 	*x = HoldRequest_LockSet{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -463,7 +537,7 @@ func (x *HoldRequest_LockSet) String() string {
 func (*HoldRequest_LockSet) ProtoMessage() {}
 
 func (x *HoldRequest_LockSet) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -476,7 +550,7 @@ func (x *HoldRequest_LockSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_LockSet.ProtoReflect.Descriptor instead.
 func (*HoldRequest_LockSet) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 2}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 3}
 }
 
 func (x *HoldRequest_LockSet) GetNames() []string {
@@ -518,7 +592,7 @@ type HoldRequest_Hold struct {
 	// stream.
 	BearerToken string `protobuf:"bytes,8,opt,name=bearer_token,json=bearerToken,proto3" json:"bearer_token,omitempty"`
 	// Only for a job, and only if opened has announced job_control: the client handles stop and warning. Without this,
-	// a run that must stop gets ended instead, and keeps its lock for one more TTL.
+	// a run continues after its time limit and after a stop, unless that is forced.
 	JobControl    bool `protobuf:"varint,10,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -526,7 +600,7 @@ type HoldRequest_Hold struct {
 
 func (x *HoldRequest_Hold) Reset() {
 	*x = HoldRequest_Hold{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -538,7 +612,7 @@ func (x *HoldRequest_Hold) String() string {
 func (*HoldRequest_Hold) ProtoMessage() {}
 
 func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -551,7 +625,7 @@ func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Hold.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Hold) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 3}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
 }
 
 func (x *HoldRequest_Hold) GetId() int64 {
@@ -753,7 +827,7 @@ type HoldRequest_Drop struct {
 
 func (x *HoldRequest_Drop) Reset() {
 	*x = HoldRequest_Drop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -765,7 +839,7 @@ func (x *HoldRequest_Drop) String() string {
 func (*HoldRequest_Drop) ProtoMessage() {}
 
 func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -778,7 +852,7 @@ func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Drop.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Drop) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 5}
 }
 
 func (x *HoldRequest_Drop) GetId() int64 {
@@ -818,7 +892,7 @@ type HoldRequest_Close struct {
 
 func (x *HoldRequest_Close) Reset() {
 	*x = HoldRequest_Close{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -830,7 +904,7 @@ func (x *HoldRequest_Close) String() string {
 func (*HoldRequest_Close) ProtoMessage() {}
 
 func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -843,7 +917,7 @@ func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Close.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Close) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 5}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 6}
 }
 
 // The session is open.
@@ -868,14 +942,16 @@ type HoldResponse_Opened struct {
 	// Whether the sidecar holds keys; false before release 0.9.0.
 	BoundKeys bool `protobuf:"varint,8,opt,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
 	// Whether the sidecar knows the three times of GroupSpec; false before release 0.9.0. Its JSON would refuse them.
-	GroupTimes    bool `protobuf:"varint,9,opt,name=group_times,json=groupTimes,proto3" json:"group_times,omitempty"`
+	GroupTimes bool `protobuf:"varint,9,opt,name=group_times,json=groupTimes,proto3" json:"group_times,omitempty"`
+	// The secret with which another stream can resume the session. Keep it in memory, and never log it.
+	Secret        []byte `protobuf:"bytes,10,opt,name=secret,proto3" json:"secret,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HoldResponse_Opened) Reset() {
 	*x = HoldResponse_Opened{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -887,7 +963,7 @@ func (x *HoldResponse_Opened) String() string {
 func (*HoldResponse_Opened) ProtoMessage() {}
 
 func (x *HoldResponse_Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -966,6 +1042,13 @@ func (x *HoldResponse_Opened) GetGroupTimes() bool {
 	return false
 }
 
+func (x *HoldResponse_Opened) GetSecret() []byte {
+	if x != nil {
+		return x.Secret
+	}
+	return nil
+}
+
 // The answer to a ping. Of several waiting pings, only the last one is answered.
 type HoldResponse_Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -983,7 +1066,7 @@ type HoldResponse_Pong struct {
 
 func (x *HoldResponse_Pong) Reset() {
 	*x = HoldResponse_Pong{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -995,7 +1078,7 @@ func (x *HoldResponse_Pong) String() string {
 func (*HoldResponse_Pong) ProtoMessage() {}
 
 func (x *HoldResponse_Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1060,7 +1143,7 @@ type HoldResponse_Granted struct {
 
 func (x *HoldResponse_Granted) Reset() {
 	*x = HoldResponse_Granted{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1072,7 +1155,7 @@ func (x *HoldResponse_Granted) String() string {
 func (*HoldResponse_Granted) ProtoMessage() {}
 
 func (x *HoldResponse_Granted) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1145,7 +1228,7 @@ func (x *HoldResponse_Granted) GetFencingTokens() map[string]int64 {
 }
 
 // The work of a run, a shard, a leadership or a set of locks must end. Signal it as after a loss, and send drop when
-// it has ended. The hold of a shard or a leadership stays valid until then, however long that takes.
+// it has ended. The hold stays valid until then, however long that takes, unless somebody uses force.
 type HoldResponse_Stop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
@@ -1161,7 +1244,7 @@ type HoldResponse_Stop struct {
 
 func (x *HoldResponse_Stop) Reset() {
 	*x = HoldResponse_Stop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1173,7 +1256,7 @@ func (x *HoldResponse_Stop) String() string {
 func (*HoldResponse_Stop) ProtoMessage() {}
 
 func (x *HoldResponse_Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1221,7 +1304,7 @@ type HoldResponse_Warning struct {
 
 func (x *HoldResponse_Warning) Reset() {
 	*x = HoldResponse_Warning{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1233,7 +1316,7 @@ func (x *HoldResponse_Warning) String() string {
 func (*HoldResponse_Warning) ProtoMessage() {}
 
 func (x *HoldResponse_Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1274,7 +1357,7 @@ type HoldResponse_Ended struct {
 
 func (x *HoldResponse_Ended) Reset() {
 	*x = HoldResponse_Ended{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1286,7 +1369,7 @@ func (x *HoldResponse_Ended) String() string {
 func (*HoldResponse_Ended) ProtoMessage() {}
 
 func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1334,20 +1417,28 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xce\t\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xf3\n" +
+	"\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
 	"\x04hold\x18\x03 \x01(\v2'.synod.coordination.v1.HoldRequest.HoldH\x00R\x04hold\x12=\n" +
 	"\x04drop\x18\x04 \x01(\v2'.synod.coordination.v1.HoldRequest.DropH\x00R\x04drop\x12@\n" +
-	"\x05close\x18\x05 \x01(\v2(.synod.coordination.v1.HoldRequest.CloseH\x00R\x05close\x1a\xaa\x01\n" +
+	"\x05close\x18\x05 \x01(\v2(.synod.coordination.v1.HoldRequest.CloseH\x00R\x05close\x1a\xed\x01\n" +
 	"\x04Open\x12+\n" +
 	"\x03ttl\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x1c\n" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
-	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x1a\"\n" +
+	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x12A\n" +
+	"\x06resume\x18\x05 \x01(\v2).synod.coordination.v1.HoldRequest.ResumeR\x06resume\x1a?\n" +
+	"\x06Resume\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\x01 \x01(\x03R\tsessionId\x12\x16\n" +
+	"\x06secret\x18\x02 \x01(\fR\x06secret\x1aC\n" +
 	"\x04Ping\x12\x1a\n" +
-	"\bsequence\x18\x01 \x01(\x03R\bsequence\x1a\x1f\n" +
+	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12\x1f\n" +
+	"\vkept_tokens\x18\x02 \x03(\x03R\n" +
+	"keptTokens\x1a\x1f\n" +
 	"\aLockSet\x12\x14\n" +
 	"\x05names\x18\x01 \x03(\tR\x05names\x1a\xf2\x03\n" +
 	"\x04Hold\x12\x0e\n" +
@@ -1374,14 +1465,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
 	"\x05CloseB\t\n" +
-	"\amessage\"\xba\v\n" +
+	"\amessage\"\xd2\v\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
-	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xa5\x02\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xbd\x02\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1395,7 +1486,9 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
 	"bound_keys\x18\b \x01(\bR\tboundKeys\x12\x1f\n" +
 	"\vgroup_times\x18\t \x01(\bR\n" +
-	"groupTimes\x1a\x8b\x01\n" +
+	"groupTimes\x12\x16\n" +
+	"\x06secret\x18\n" +
+	" \x01(\fR\x06secret\x1a\x8b\x01\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
 	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x12%\n" +
@@ -1440,60 +1533,62 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_hold_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
+var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
 	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
 	(*HoldRequest_Open)(nil),      // 2: synod.coordination.v1.HoldRequest.Open
-	(*HoldRequest_Ping)(nil),      // 3: synod.coordination.v1.HoldRequest.Ping
-	(*HoldRequest_LockSet)(nil),   // 4: synod.coordination.v1.HoldRequest.LockSet
-	(*HoldRequest_Hold)(nil),      // 5: synod.coordination.v1.HoldRequest.Hold
-	(*HoldRequest_Drop)(nil),      // 6: synod.coordination.v1.HoldRequest.Drop
-	(*HoldRequest_Close)(nil),     // 7: synod.coordination.v1.HoldRequest.Close
-	(*HoldResponse_Opened)(nil),   // 8: synod.coordination.v1.HoldResponse.Opened
-	(*HoldResponse_Pong)(nil),     // 9: synod.coordination.v1.HoldResponse.Pong
-	(*HoldResponse_Granted)(nil),  // 10: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Stop)(nil),     // 11: synod.coordination.v1.HoldResponse.Stop
-	(*HoldResponse_Warning)(nil),  // 12: synod.coordination.v1.HoldResponse.Warning
-	(*HoldResponse_Ended)(nil),    // 13: synod.coordination.v1.HoldResponse.Ended
-	nil,                           // 14: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	(*durationpb.Duration)(nil),   // 15: google.protobuf.Duration
-	(*ClientSocket)(nil),          // 16: synod.coordination.v1.ClientSocket
-	(*JobSpec)(nil),               // 17: synod.coordination.v1.JobSpec
-	(*GroupSpec)(nil),             // 18: synod.coordination.v1.GroupSpec
-	(JobOutcome)(0),               // 19: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 20: google.protobuf.Timestamp
+	(*HoldRequest_Resume)(nil),    // 3: synod.coordination.v1.HoldRequest.Resume
+	(*HoldRequest_Ping)(nil),      // 4: synod.coordination.v1.HoldRequest.Ping
+	(*HoldRequest_LockSet)(nil),   // 5: synod.coordination.v1.HoldRequest.LockSet
+	(*HoldRequest_Hold)(nil),      // 6: synod.coordination.v1.HoldRequest.Hold
+	(*HoldRequest_Drop)(nil),      // 7: synod.coordination.v1.HoldRequest.Drop
+	(*HoldRequest_Close)(nil),     // 8: synod.coordination.v1.HoldRequest.Close
+	(*HoldResponse_Opened)(nil),   // 9: synod.coordination.v1.HoldResponse.Opened
+	(*HoldResponse_Pong)(nil),     // 10: synod.coordination.v1.HoldResponse.Pong
+	(*HoldResponse_Granted)(nil),  // 11: synod.coordination.v1.HoldResponse.Granted
+	(*HoldResponse_Stop)(nil),     // 12: synod.coordination.v1.HoldResponse.Stop
+	(*HoldResponse_Warning)(nil),  // 13: synod.coordination.v1.HoldResponse.Warning
+	(*HoldResponse_Ended)(nil),    // 14: synod.coordination.v1.HoldResponse.Ended
+	nil,                           // 15: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	(*durationpb.Duration)(nil),   // 16: google.protobuf.Duration
+	(*ClientSocket)(nil),          // 17: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),               // 18: synod.coordination.v1.JobSpec
+	(*GroupSpec)(nil),             // 19: synod.coordination.v1.GroupSpec
+	(JobOutcome)(0),               // 20: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 21: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
-	3,  // 1: synod.coordination.v1.HoldRequest.ping:type_name -> synod.coordination.v1.HoldRequest.Ping
-	5,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
-	6,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
-	7,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
-	8,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
-	9,  // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
-	10, // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
-	13, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
-	11, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
-	12, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
-	15, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
-	16, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	17, // 13: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	18, // 14: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
-	4,  // 15: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
-	15, // 16: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	19, // 17: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	15, // 18: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	15, // 19: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	20, // 20: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	14, // 21: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	0,  // 22: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 23: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	23, // [23:24] is the sub-list for method output_type
-	22, // [22:23] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	4,  // 1: synod.coordination.v1.HoldRequest.ping:type_name -> synod.coordination.v1.HoldRequest.Ping
+	6,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
+	7,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
+	8,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
+	9,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
+	10, // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
+	11, // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
+	14, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
+	12, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
+	13, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
+	16, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
+	17, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
+	3,  // 13: synod.coordination.v1.HoldRequest.Open.resume:type_name -> synod.coordination.v1.HoldRequest.Resume
+	18, // 14: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	19, // 15: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
+	5,  // 16: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
+	16, // 17: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	20, // 18: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	16, // 19: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	16, // 20: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	21, // 21: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	15, // 22: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	0,  // 23: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 24: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	24, // [24:25] is the sub-list for method output_type
+	23, // [23:24] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1519,7 +1614,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldResponse_Stop_)(nil),
 		(*HoldResponse_Warning_)(nil),
 	}
-	file_synod_coordination_v1_hold_service_proto_msgTypes[5].OneofWrappers = []any{
+	file_synod_coordination_v1_hold_service_proto_msgTypes[6].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
 		(*HoldRequest_Hold_Election)(nil),
 		(*HoldRequest_Hold_Job)(nil),
@@ -1534,7 +1629,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_hold_service_proto_rawDesc), len(file_synod_coordination_v1_hold_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   15,
+			NumMessages:   16,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

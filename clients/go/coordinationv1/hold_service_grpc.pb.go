@@ -29,8 +29,9 @@ const (
 // Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
 // up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
 type HoldServiceClient interface {
-	// One stream is one session with many holds. It cannot be resumed: when it ends, all its holds are lost. The
-	// HTTP port serves the same messages as lines of JSON.
+	// One stream is one session with many holds. When it ends, all work under its holds must stop. A further stream
+	// can resume the session, to keep the locks until that work has ended. The HTTP port serves the same messages as
+	// lines of JSON.
 	Hold(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[HoldRequest, HoldResponse], error)
 }
 
@@ -62,8 +63,9 @@ type HoldService_HoldClient = grpc.BidiStreamingClient[HoldRequest, HoldResponse
 // Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
 // up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
 type HoldServiceServer interface {
-	// One stream is one session with many holds. It cannot be resumed: when it ends, all its holds are lost. The
-	// HTTP port serves the same messages as lines of JSON.
+	// One stream is one session with many holds. When it ends, all work under its holds must stop. A further stream
+	// can resume the session, to keep the locks until that work has ended. The HTTP port serves the same messages as
+	// lines of JSON.
 	Hold(grpc.BidiStreamingServer[HoldRequest, HoldResponse]) error
 	mustEmbedUnimplementedHoldServiceServer()
 }

@@ -35,7 +35,7 @@ type CreateSessionRequest struct {
 	Labels map[string]string `protobuf:"bytes,4,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	// The grace time after which the session ends when its client has left without CloseSession: 0 to the TTL;
 	// unset for 500 ms. A client has left if it completes its side of the stream of AttachSession, or if it closes
-	// the socket that a heartbeat named. In all other cases the session ends one TTL after the last heartbeat.
+	// the sockets that a heartbeat named. In all other cases the session ends one TTL after the last heartbeat.
 	OnDisconnectGrace *durationpb.Duration `protobuf:"bytes,5,opt,name=on_disconnect_grace,json=onDisconnectGrace,proto3" json:"on_disconnect_grace,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
@@ -299,7 +299,12 @@ type ClientSocket struct {
 	// For a Unix socket: the device of the file that the client connected to, as stat reports it.
 	Device int64 `protobuf:"varint,4,opt,name=device,proto3" json:"device,omitempty"`
 	// For a Unix socket: the inode of that file.
-	Inode         int64 `protobuf:"varint,5,opt,name=inode,proto3" json:"inode,omitempty"`
+	Inode int64 `protobuf:"varint,5,opt,name=inode,proto3" json:"inode,omitempty"`
+	// For TCP: the port of the witness. That is a UDP socket, which the client binds to the same IP address without
+	// SO_REUSEADDR, and keeps open for as long as work may run in the session. It carries no data. While it is open,
+	// a broken connection does not count as the end of the process. Without a witness, the client must stop its work
+	// within the grace time after its connection breaks.
+	WitnessPort   int32 `protobuf:"varint,6,opt,name=witness_port,json=witnessPort,proto3" json:"witness_port,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -365,6 +370,13 @@ func (x *ClientSocket) GetDevice() int64 {
 func (x *ClientSocket) GetInode() int64 {
 	if x != nil {
 		return x.Inode
+	}
+	return 0
+}
+
+func (x *ClientSocket) GetWitnessPort() int32 {
+	if x != nil {
+		return x.WitnessPort
 	}
 	return 0
 }
@@ -892,6 +904,226 @@ func (x *CloseSessionResponse) GetRevision() int64 {
 	return 0
 }
 
+// A request to release a part of what a session has.
+type TrimSessionRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Has no effect: sessions belong to no namespace.
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The key of the session.
+	SessionId int64 `protobuf:"varint,2,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// The fencing tokens of the locks and leaderships that stay, at most 1,024.
+	KeptTokens []int64 `protobuf:"varint,3,rep,packed,name=kept_tokens,json=keptTokens,proto3" json:"kept_tokens,omitempty"`
+	// Whether the bound keys of the session are deleted too.
+	Keys          bool `protobuf:"varint,4,opt,name=keys,proto3" json:"keys,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrimSessionRequest) Reset() {
+	*x = TrimSessionRequest{}
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrimSessionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrimSessionRequest) ProtoMessage() {}
+
+func (x *TrimSessionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrimSessionRequest.ProtoReflect.Descriptor instead.
+func (*TrimSessionRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *TrimSessionRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *TrimSessionRequest) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+func (x *TrimSessionRequest) GetKeptTokens() []int64 {
+	if x != nil {
+		return x.KeptTokens
+	}
+	return nil
+}
+
+func (x *TrimSessionRequest) GetKeys() bool {
+	if x != nil {
+		return x.Keys
+	}
+	return false
+}
+
+// The result of TrimSession.
+type TrimSessionResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether more is left to release, so that the call must be repeated.
+	More          bool `protobuf:"varint,1,opt,name=more,proto3" json:"more,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TrimSessionResponse) Reset() {
+	*x = TrimSessionResponse{}
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[12]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TrimSessionResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TrimSessionResponse) ProtoMessage() {}
+
+func (x *TrimSessionResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[12]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TrimSessionResponse.ProtoReflect.Descriptor instead.
+func (*TrimSessionResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{12}
+}
+
+func (x *TrimSessionResponse) GetMore() bool {
+	if x != nil {
+		return x.More
+	}
+	return false
+}
+
+// A report about work that does not stop.
+type ReportStuckWorkRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The namespace of the fences; empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The key of the session that has the locks.
+	SessionId int64 `protobuf:"varint,2,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
+	// The locks and leaderships of the work, 1 to 16. One that is no longer held is ignored.
+	Fences        []*Fence `protobuf:"bytes,3,rep,name=fences,proto3" json:"fences,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportStuckWorkRequest) Reset() {
+	*x = ReportStuckWorkRequest{}
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportStuckWorkRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportStuckWorkRequest) ProtoMessage() {}
+
+func (x *ReportStuckWorkRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportStuckWorkRequest.ProtoReflect.Descriptor instead.
+func (*ReportStuckWorkRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *ReportStuckWorkRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ReportStuckWorkRequest) GetSessionId() int64 {
+	if x != nil {
+		return x.SessionId
+	}
+	return 0
+}
+
+func (x *ReportStuckWorkRequest) GetFences() []*Fence {
+	if x != nil {
+		return x.Fences
+	}
+	return nil
+}
+
+// The result of ReportStuckWork.
+type ReportStuckWorkResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReportStuckWorkResponse) Reset() {
+	*x = ReportStuckWorkResponse{}
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReportStuckWorkResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReportStuckWorkResponse) ProtoMessage() {}
+
+func (x *ReportStuckWorkResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReportStuckWorkResponse.ProtoReflect.Descriptor instead.
+func (*ReportStuckWorkResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{14}
+}
+
 // Attaches to the session. This is the first message, and is sent only once.
 type AttachSessionRequest_Attach struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -907,7 +1139,7 @@ type AttachSessionRequest_Attach struct {
 
 func (x *AttachSessionRequest_Attach) Reset() {
 	*x = AttachSessionRequest_Attach{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -919,7 +1151,7 @@ func (x *AttachSessionRequest_Attach) String() string {
 func (*AttachSessionRequest_Attach) ProtoMessage() {}
 
 func (x *AttachSessionRequest_Attach) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,10 +1195,8 @@ type AttachSessionRequest_Heartbeat struct {
 	// reply counts from the moment at which this heartbeat was sent.
 	Sequence int64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// The socket of the client; set it in the first heartbeat after Attached. If it is the socket that the sidecar
-	// sees, the session ends after the grace time when the socket is closed, for example because the process was
-	// killed. A client that sets it must not close the connection while it relies on the session. If the connection
-	// breaks, the client must stop its work within the grace time, unless it attaches again, the port of the sidecar
-	// refuses connections, or a reply had socket_differs.
+	// sees, the session ends after the grace time when this socket and its witness are closed, for example because
+	// the process was killed.
 	Socket        *ClientSocket `protobuf:"bytes,2,opt,name=socket,proto3" json:"socket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -974,7 +1204,7 @@ type AttachSessionRequest_Heartbeat struct {
 
 func (x *AttachSessionRequest_Heartbeat) Reset() {
 	*x = AttachSessionRequest_Heartbeat{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -986,7 +1216,7 @@ func (x *AttachSessionRequest_Heartbeat) String() string {
 func (*AttachSessionRequest_Heartbeat) ProtoMessage() {}
 
 func (x *AttachSessionRequest_Heartbeat) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1269,7 @@ type AttachSessionResponse_Attached struct {
 
 func (x *AttachSessionResponse_Attached) Reset() {
 	*x = AttachSessionResponse_Attached{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1051,7 +1281,7 @@ func (x *AttachSessionResponse_Attached) String() string {
 func (*AttachSessionResponse_Attached) ProtoMessage() {}
 
 func (x *AttachSessionResponse_Attached) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1120,7 +1350,7 @@ type AttachSessionResponse_HeartbeatReply struct {
 
 func (x *AttachSessionResponse_HeartbeatReply) Reset() {
 	*x = AttachSessionResponse_HeartbeatReply{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1132,7 +1362,7 @@ func (x *AttachSessionResponse_HeartbeatReply) String() string {
 func (*AttachSessionResponse_HeartbeatReply) ProtoMessage() {}
 
 func (x *AttachSessionResponse_HeartbeatReply) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1193,7 +1423,7 @@ type AttachSessionResponse_StateChange struct {
 
 func (x *AttachSessionResponse_StateChange) Reset() {
 	*x = AttachSessionResponse_StateChange{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1205,7 +1435,7 @@ func (x *AttachSessionResponse_StateChange) String() string {
 func (*AttachSessionResponse_StateChange) ProtoMessage() {}
 
 func (x *AttachSessionResponse_StateChange) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1265,7 +1495,7 @@ type AttachSessionResponse_ClaimLost struct {
 
 func (x *AttachSessionResponse_ClaimLost) Reset() {
 	*x = AttachSessionResponse_ClaimLost{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[17]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1507,7 @@ func (x *AttachSessionResponse_ClaimLost) String() string {
 func (*AttachSessionResponse_ClaimLost) ProtoMessage() {}
 
 func (x *AttachSessionResponse_ClaimLost) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[17]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1353,7 +1583,7 @@ type AttachSessionResponse_Draining struct {
 
 func (x *AttachSessionResponse_Draining) Reset() {
 	*x = AttachSessionResponse_Draining{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[18]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1365,7 +1595,7 @@ func (x *AttachSessionResponse_Draining) String() string {
 func (*AttachSessionResponse_Draining) ProtoMessage() {}
 
 func (x *AttachSessionResponse_Draining) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[18]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1422,13 +1652,14 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\tHeartbeat\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12;\n" +
 	"\x06socket\x18\x02 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socketB\t\n" +
-	"\amessage\"}\n" +
+	"\amessage\"\xa0\x01\n" +
 	"\fClientSocket\x12\x1b\n" +
 	"\thost_name\x18\x01 \x01(\tR\bhostName\x12\x0e\n" +
 	"\x02ip\x18\x02 \x01(\fR\x02ip\x12\x12\n" +
 	"\x04port\x18\x03 \x01(\x05R\x04port\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\x03R\x06device\x12\x14\n" +
-	"\x05inode\x18\x05 \x01(\x03R\x05inode\"\xf3\v\n" +
+	"\x05inode\x18\x05 \x01(\x03R\x05inode\x12!\n" +
+	"\fwitness_port\x18\x06 \x01(\x05R\vwitnessPort\"\xf3\v\n" +
 	"\x15AttachSessionResponse\x12S\n" +
 	"\battached\x18\x01 \x01(\v25.synod.coordination.v1.AttachSessionResponse.AttachedH\x00R\battached\x12f\n" +
 	"\x0fheartbeat_reply\x18\x02 \x01(\v2;.synod.coordination.v1.AttachSessionResponse.HeartbeatReplyH\x00R\x0eheartbeatReply\x12]\n" +
@@ -1488,14 +1719,31 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\x05force\x18\x03 \x01(\bR\x05force\"J\n" +
 	"\x14CloseSessionResponse\x12\x16\n" +
 	"\x06closed\x18\x01 \x01(\bR\x06closed\x12\x1a\n" +
-	"\brevision\x18\x02 \x01(\x03R\brevision2\xa1\x04\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\x86\x01\n" +
+	"\x12TrimSessionRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\x02 \x01(\x03R\tsessionId\x12\x1f\n" +
+	"\vkept_tokens\x18\x03 \x03(\x03R\n" +
+	"keptTokens\x12\x12\n" +
+	"\x04keys\x18\x04 \x01(\bR\x04keys\")\n" +
+	"\x13TrimSessionResponse\x12\x12\n" +
+	"\x04more\x18\x01 \x01(\bR\x04more\"\x8b\x01\n" +
+	"\x16ReportStuckWorkRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1d\n" +
+	"\n" +
+	"session_id\x18\x02 \x01(\x03R\tsessionId\x124\n" +
+	"\x06fences\x18\x03 \x03(\v2\x1c.synod.coordination.v1.FenceR\x06fences\"\x19\n" +
+	"\x17ReportStuckWorkResponse2\xf9\x05\n" +
 	"\x0eSessionService\x12j\n" +
 	"\rCreateSession\x12+.synod.coordination.v1.CreateSessionRequest\x1a,.synod.coordination.v1.CreateSessionResponse\x12n\n" +
 	"\rAttachSession\x12+.synod.coordination.v1.AttachSessionRequest\x1a,.synod.coordination.v1.AttachSessionResponse(\x010\x01\x12a\n" +
 	"\n" +
 	"GetSession\x12(.synod.coordination.v1.GetSessionRequest\x1a).synod.coordination.v1.GetSessionResponse\x12g\n" +
 	"\fListSessions\x12*.synod.coordination.v1.ListSessionsRequest\x1a+.synod.coordination.v1.ListSessionsResponse\x12g\n" +
-	"\fCloseSession\x12*.synod.coordination.v1.CloseSessionRequest\x1a+.synod.coordination.v1.CloseSessionResponseB2\n" +
+	"\fCloseSession\x12*.synod.coordination.v1.CloseSessionRequest\x1a+.synod.coordination.v1.CloseSessionResponse\x12d\n" +
+	"\vTrimSession\x12).synod.coordination.v1.TrimSessionRequest\x1a*.synod.coordination.v1.TrimSessionResponse\x12p\n" +
+	"\x0fReportStuckWork\x12-.synod.coordination.v1.ReportStuckWorkRequest\x1a..synod.coordination.v1.ReportStuckWorkResponseB2\n" +
 	"\x19dev.synod.coordination.v1B\x13SessionServiceProtoP\x01b\x06proto3"
 
 var (
@@ -1510,7 +1758,7 @@ func file_synod_coordination_v1_session_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_session_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_session_service_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_synod_coordination_v1_session_service_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_synod_coordination_v1_session_service_proto_goTypes = []any{
 	(*CreateSessionRequest)(nil),                 // 0: synod.coordination.v1.CreateSessionRequest
 	(*CreateSessionResponse)(nil),                // 1: synod.coordination.v1.CreateSessionResponse
@@ -1523,65 +1771,75 @@ var file_synod_coordination_v1_session_service_proto_goTypes = []any{
 	(*ListSessionsResponse)(nil),                 // 8: synod.coordination.v1.ListSessionsResponse
 	(*CloseSessionRequest)(nil),                  // 9: synod.coordination.v1.CloseSessionRequest
 	(*CloseSessionResponse)(nil),                 // 10: synod.coordination.v1.CloseSessionResponse
-	nil,                                          // 11: synod.coordination.v1.CreateSessionRequest.LabelsEntry
-	(*AttachSessionRequest_Attach)(nil),          // 12: synod.coordination.v1.AttachSessionRequest.Attach
-	(*AttachSessionRequest_Heartbeat)(nil),       // 13: synod.coordination.v1.AttachSessionRequest.Heartbeat
-	(*AttachSessionResponse_Attached)(nil),       // 14: synod.coordination.v1.AttachSessionResponse.Attached
-	(*AttachSessionResponse_HeartbeatReply)(nil), // 15: synod.coordination.v1.AttachSessionResponse.HeartbeatReply
-	(*AttachSessionResponse_StateChange)(nil),    // 16: synod.coordination.v1.AttachSessionResponse.StateChange
-	(*AttachSessionResponse_ClaimLost)(nil),      // 17: synod.coordination.v1.AttachSessionResponse.ClaimLost
-	(*AttachSessionResponse_Draining)(nil),       // 18: synod.coordination.v1.AttachSessionResponse.Draining
-	(*durationpb.Duration)(nil),                  // 19: google.protobuf.Duration
-	(*ReadOptions)(nil),                          // 20: synod.coordination.v1.ReadOptions
-	(*Session)(nil),                              // 21: synod.coordination.v1.Session
-	(SessionState)(0),                            // 22: synod.coordination.v1.SessionState
-	(Cause)(0),                                   // 23: synod.coordination.v1.Cause
-	(ClaimKind)(0),                               // 24: synod.coordination.v1.ClaimKind
+	(*TrimSessionRequest)(nil),                   // 11: synod.coordination.v1.TrimSessionRequest
+	(*TrimSessionResponse)(nil),                  // 12: synod.coordination.v1.TrimSessionResponse
+	(*ReportStuckWorkRequest)(nil),               // 13: synod.coordination.v1.ReportStuckWorkRequest
+	(*ReportStuckWorkResponse)(nil),              // 14: synod.coordination.v1.ReportStuckWorkResponse
+	nil,                                          // 15: synod.coordination.v1.CreateSessionRequest.LabelsEntry
+	(*AttachSessionRequest_Attach)(nil),          // 16: synod.coordination.v1.AttachSessionRequest.Attach
+	(*AttachSessionRequest_Heartbeat)(nil),       // 17: synod.coordination.v1.AttachSessionRequest.Heartbeat
+	(*AttachSessionResponse_Attached)(nil),       // 18: synod.coordination.v1.AttachSessionResponse.Attached
+	(*AttachSessionResponse_HeartbeatReply)(nil), // 19: synod.coordination.v1.AttachSessionResponse.HeartbeatReply
+	(*AttachSessionResponse_StateChange)(nil),    // 20: synod.coordination.v1.AttachSessionResponse.StateChange
+	(*AttachSessionResponse_ClaimLost)(nil),      // 21: synod.coordination.v1.AttachSessionResponse.ClaimLost
+	(*AttachSessionResponse_Draining)(nil),       // 22: synod.coordination.v1.AttachSessionResponse.Draining
+	(*durationpb.Duration)(nil),                  // 23: google.protobuf.Duration
+	(*ReadOptions)(nil),                          // 24: synod.coordination.v1.ReadOptions
+	(*Session)(nil),                              // 25: synod.coordination.v1.Session
+	(*Fence)(nil),                                // 26: synod.coordination.v1.Fence
+	(SessionState)(0),                            // 27: synod.coordination.v1.SessionState
+	(Cause)(0),                                   // 28: synod.coordination.v1.Cause
+	(ClaimKind)(0),                               // 29: synod.coordination.v1.ClaimKind
 }
 var file_synod_coordination_v1_session_service_proto_depIdxs = []int32{
-	19, // 0: synod.coordination.v1.CreateSessionRequest.ttl:type_name -> google.protobuf.Duration
-	11, // 1: synod.coordination.v1.CreateSessionRequest.labels:type_name -> synod.coordination.v1.CreateSessionRequest.LabelsEntry
-	19, // 2: synod.coordination.v1.CreateSessionRequest.on_disconnect_grace:type_name -> google.protobuf.Duration
-	19, // 3: synod.coordination.v1.CreateSessionResponse.granted_ttl:type_name -> google.protobuf.Duration
-	12, // 4: synod.coordination.v1.AttachSessionRequest.attach:type_name -> synod.coordination.v1.AttachSessionRequest.Attach
-	13, // 5: synod.coordination.v1.AttachSessionRequest.heartbeat:type_name -> synod.coordination.v1.AttachSessionRequest.Heartbeat
-	14, // 6: synod.coordination.v1.AttachSessionResponse.attached:type_name -> synod.coordination.v1.AttachSessionResponse.Attached
-	15, // 7: synod.coordination.v1.AttachSessionResponse.heartbeat_reply:type_name -> synod.coordination.v1.AttachSessionResponse.HeartbeatReply
-	16, // 8: synod.coordination.v1.AttachSessionResponse.state_change:type_name -> synod.coordination.v1.AttachSessionResponse.StateChange
-	17, // 9: synod.coordination.v1.AttachSessionResponse.claim_lost:type_name -> synod.coordination.v1.AttachSessionResponse.ClaimLost
-	18, // 10: synod.coordination.v1.AttachSessionResponse.draining:type_name -> synod.coordination.v1.AttachSessionResponse.Draining
-	20, // 11: synod.coordination.v1.GetSessionRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	21, // 12: synod.coordination.v1.GetSessionResponse.session:type_name -> synod.coordination.v1.Session
-	20, // 13: synod.coordination.v1.ListSessionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	21, // 14: synod.coordination.v1.ListSessionsResponse.sessions:type_name -> synod.coordination.v1.Session
-	19, // 15: synod.coordination.v1.AttachSessionRequest.Attach.on_disconnect_grace:type_name -> google.protobuf.Duration
-	3,  // 16: synod.coordination.v1.AttachSessionRequest.Heartbeat.socket:type_name -> synod.coordination.v1.ClientSocket
-	19, // 17: synod.coordination.v1.AttachSessionResponse.Attached.ttl:type_name -> google.protobuf.Duration
-	22, // 18: synod.coordination.v1.AttachSessionResponse.Attached.state:type_name -> synod.coordination.v1.SessionState
-	19, // 19: synod.coordination.v1.AttachSessionResponse.Attached.guaranteed_for:type_name -> google.protobuf.Duration
-	22, // 20: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.state:type_name -> synod.coordination.v1.SessionState
-	19, // 21: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.guaranteed_for:type_name -> google.protobuf.Duration
-	22, // 22: synod.coordination.v1.AttachSessionResponse.StateChange.state:type_name -> synod.coordination.v1.SessionState
-	19, // 23: synod.coordination.v1.AttachSessionResponse.StateChange.guaranteed_for:type_name -> google.protobuf.Duration
-	23, // 24: synod.coordination.v1.AttachSessionResponse.StateChange.cause:type_name -> synod.coordination.v1.Cause
-	24, // 25: synod.coordination.v1.AttachSessionResponse.ClaimLost.kind:type_name -> synod.coordination.v1.ClaimKind
-	23, // 26: synod.coordination.v1.AttachSessionResponse.ClaimLost.cause:type_name -> synod.coordination.v1.Cause
-	19, // 27: synod.coordination.v1.AttachSessionResponse.Draining.stops_within:type_name -> google.protobuf.Duration
-	0,  // 28: synod.coordination.v1.SessionService.CreateSession:input_type -> synod.coordination.v1.CreateSessionRequest
-	2,  // 29: synod.coordination.v1.SessionService.AttachSession:input_type -> synod.coordination.v1.AttachSessionRequest
-	5,  // 30: synod.coordination.v1.SessionService.GetSession:input_type -> synod.coordination.v1.GetSessionRequest
-	7,  // 31: synod.coordination.v1.SessionService.ListSessions:input_type -> synod.coordination.v1.ListSessionsRequest
-	9,  // 32: synod.coordination.v1.SessionService.CloseSession:input_type -> synod.coordination.v1.CloseSessionRequest
-	1,  // 33: synod.coordination.v1.SessionService.CreateSession:output_type -> synod.coordination.v1.CreateSessionResponse
-	4,  // 34: synod.coordination.v1.SessionService.AttachSession:output_type -> synod.coordination.v1.AttachSessionResponse
-	6,  // 35: synod.coordination.v1.SessionService.GetSession:output_type -> synod.coordination.v1.GetSessionResponse
-	8,  // 36: synod.coordination.v1.SessionService.ListSessions:output_type -> synod.coordination.v1.ListSessionsResponse
-	10, // 37: synod.coordination.v1.SessionService.CloseSession:output_type -> synod.coordination.v1.CloseSessionResponse
-	33, // [33:38] is the sub-list for method output_type
-	28, // [28:33] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	23, // 0: synod.coordination.v1.CreateSessionRequest.ttl:type_name -> google.protobuf.Duration
+	15, // 1: synod.coordination.v1.CreateSessionRequest.labels:type_name -> synod.coordination.v1.CreateSessionRequest.LabelsEntry
+	23, // 2: synod.coordination.v1.CreateSessionRequest.on_disconnect_grace:type_name -> google.protobuf.Duration
+	23, // 3: synod.coordination.v1.CreateSessionResponse.granted_ttl:type_name -> google.protobuf.Duration
+	16, // 4: synod.coordination.v1.AttachSessionRequest.attach:type_name -> synod.coordination.v1.AttachSessionRequest.Attach
+	17, // 5: synod.coordination.v1.AttachSessionRequest.heartbeat:type_name -> synod.coordination.v1.AttachSessionRequest.Heartbeat
+	18, // 6: synod.coordination.v1.AttachSessionResponse.attached:type_name -> synod.coordination.v1.AttachSessionResponse.Attached
+	19, // 7: synod.coordination.v1.AttachSessionResponse.heartbeat_reply:type_name -> synod.coordination.v1.AttachSessionResponse.HeartbeatReply
+	20, // 8: synod.coordination.v1.AttachSessionResponse.state_change:type_name -> synod.coordination.v1.AttachSessionResponse.StateChange
+	21, // 9: synod.coordination.v1.AttachSessionResponse.claim_lost:type_name -> synod.coordination.v1.AttachSessionResponse.ClaimLost
+	22, // 10: synod.coordination.v1.AttachSessionResponse.draining:type_name -> synod.coordination.v1.AttachSessionResponse.Draining
+	24, // 11: synod.coordination.v1.GetSessionRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	25, // 12: synod.coordination.v1.GetSessionResponse.session:type_name -> synod.coordination.v1.Session
+	24, // 13: synod.coordination.v1.ListSessionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	25, // 14: synod.coordination.v1.ListSessionsResponse.sessions:type_name -> synod.coordination.v1.Session
+	26, // 15: synod.coordination.v1.ReportStuckWorkRequest.fences:type_name -> synod.coordination.v1.Fence
+	23, // 16: synod.coordination.v1.AttachSessionRequest.Attach.on_disconnect_grace:type_name -> google.protobuf.Duration
+	3,  // 17: synod.coordination.v1.AttachSessionRequest.Heartbeat.socket:type_name -> synod.coordination.v1.ClientSocket
+	23, // 18: synod.coordination.v1.AttachSessionResponse.Attached.ttl:type_name -> google.protobuf.Duration
+	27, // 19: synod.coordination.v1.AttachSessionResponse.Attached.state:type_name -> synod.coordination.v1.SessionState
+	23, // 20: synod.coordination.v1.AttachSessionResponse.Attached.guaranteed_for:type_name -> google.protobuf.Duration
+	27, // 21: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.state:type_name -> synod.coordination.v1.SessionState
+	23, // 22: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.guaranteed_for:type_name -> google.protobuf.Duration
+	27, // 23: synod.coordination.v1.AttachSessionResponse.StateChange.state:type_name -> synod.coordination.v1.SessionState
+	23, // 24: synod.coordination.v1.AttachSessionResponse.StateChange.guaranteed_for:type_name -> google.protobuf.Duration
+	28, // 25: synod.coordination.v1.AttachSessionResponse.StateChange.cause:type_name -> synod.coordination.v1.Cause
+	29, // 26: synod.coordination.v1.AttachSessionResponse.ClaimLost.kind:type_name -> synod.coordination.v1.ClaimKind
+	28, // 27: synod.coordination.v1.AttachSessionResponse.ClaimLost.cause:type_name -> synod.coordination.v1.Cause
+	23, // 28: synod.coordination.v1.AttachSessionResponse.Draining.stops_within:type_name -> google.protobuf.Duration
+	0,  // 29: synod.coordination.v1.SessionService.CreateSession:input_type -> synod.coordination.v1.CreateSessionRequest
+	2,  // 30: synod.coordination.v1.SessionService.AttachSession:input_type -> synod.coordination.v1.AttachSessionRequest
+	5,  // 31: synod.coordination.v1.SessionService.GetSession:input_type -> synod.coordination.v1.GetSessionRequest
+	7,  // 32: synod.coordination.v1.SessionService.ListSessions:input_type -> synod.coordination.v1.ListSessionsRequest
+	9,  // 33: synod.coordination.v1.SessionService.CloseSession:input_type -> synod.coordination.v1.CloseSessionRequest
+	11, // 34: synod.coordination.v1.SessionService.TrimSession:input_type -> synod.coordination.v1.TrimSessionRequest
+	13, // 35: synod.coordination.v1.SessionService.ReportStuckWork:input_type -> synod.coordination.v1.ReportStuckWorkRequest
+	1,  // 36: synod.coordination.v1.SessionService.CreateSession:output_type -> synod.coordination.v1.CreateSessionResponse
+	4,  // 37: synod.coordination.v1.SessionService.AttachSession:output_type -> synod.coordination.v1.AttachSessionResponse
+	6,  // 38: synod.coordination.v1.SessionService.GetSession:output_type -> synod.coordination.v1.GetSessionResponse
+	8,  // 39: synod.coordination.v1.SessionService.ListSessions:output_type -> synod.coordination.v1.ListSessionsResponse
+	10, // 40: synod.coordination.v1.SessionService.CloseSession:output_type -> synod.coordination.v1.CloseSessionResponse
+	12, // 41: synod.coordination.v1.SessionService.TrimSession:output_type -> synod.coordination.v1.TrimSessionResponse
+	14, // 42: synod.coordination.v1.SessionService.ReportStuckWork:output_type -> synod.coordination.v1.ReportStuckWorkResponse
+	36, // [36:43] is the sub-list for method output_type
+	29, // [29:36] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_session_service_proto_init() }
@@ -1608,7 +1866,7 @@ func file_synod_coordination_v1_session_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_session_service_proto_rawDesc), len(file_synod_coordination_v1_session_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -19,11 +19,13 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	SessionService_CreateSession_FullMethodName = "/synod.coordination.v1.SessionService/CreateSession"
-	SessionService_AttachSession_FullMethodName = "/synod.coordination.v1.SessionService/AttachSession"
-	SessionService_GetSession_FullMethodName    = "/synod.coordination.v1.SessionService/GetSession"
-	SessionService_ListSessions_FullMethodName  = "/synod.coordination.v1.SessionService/ListSessions"
-	SessionService_CloseSession_FullMethodName  = "/synod.coordination.v1.SessionService/CloseSession"
+	SessionService_CreateSession_FullMethodName   = "/synod.coordination.v1.SessionService/CreateSession"
+	SessionService_AttachSession_FullMethodName   = "/synod.coordination.v1.SessionService/AttachSession"
+	SessionService_GetSession_FullMethodName      = "/synod.coordination.v1.SessionService/GetSession"
+	SessionService_ListSessions_FullMethodName    = "/synod.coordination.v1.SessionService/ListSessions"
+	SessionService_CloseSession_FullMethodName    = "/synod.coordination.v1.SessionService/CloseSession"
+	SessionService_TrimSession_FullMethodName     = "/synod.coordination.v1.SessionService/TrimSession"
+	SessionService_ReportStuckWork_FullMethodName = "/synod.coordination.v1.SessionService/ReportStuckWork"
 )
 
 // SessionServiceClient is the client API for SessionService service.
@@ -48,6 +50,12 @@ type SessionServiceClient interface {
 	// Ends a session and releases everything it owns, at one revision. Closing a session that has already ended
 	// changes nothing. Any sidecar accepts it, also one that is stopping.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
+	// Releases everything that a session holds or waits for, except the grants under which work still runs. The
+	// sidecar calls it for a stream of Hold that has resumed a session.
+	TrimSession(ctx context.Context, in *TrimSessionRequest, opts ...grpc.CallOption) (*TrimSessionResponse, error)
+	// Reports that work still runs one TTL after it was told to stop, so that its locks block other clients. The views
+	// and an alert show each of them until it is released. Repeat the call once a minute.
+	ReportStuckWork(ctx context.Context, in *ReportStuckWorkRequest, opts ...grpc.CallOption) (*ReportStuckWorkResponse, error)
 }
 
 type sessionServiceClient struct {
@@ -111,6 +119,26 @@ func (c *sessionServiceClient) CloseSession(ctx context.Context, in *CloseSessio
 	return out, nil
 }
 
+func (c *sessionServiceClient) TrimSession(ctx context.Context, in *TrimSessionRequest, opts ...grpc.CallOption) (*TrimSessionResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TrimSessionResponse)
+	err := c.cc.Invoke(ctx, SessionService_TrimSession_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *sessionServiceClient) ReportStuckWork(ctx context.Context, in *ReportStuckWorkRequest, opts ...grpc.CallOption) (*ReportStuckWorkResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReportStuckWorkResponse)
+	err := c.cc.Invoke(ctx, SessionService_ReportStuckWork_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SessionServiceServer is the server API for SessionService service.
 // All implementations must embed UnimplementedSessionServiceServer
 // for forward compatibility.
@@ -133,6 +161,12 @@ type SessionServiceServer interface {
 	// Ends a session and releases everything it owns, at one revision. Closing a session that has already ended
 	// changes nothing. Any sidecar accepts it, also one that is stopping.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
+	// Releases everything that a session holds or waits for, except the grants under which work still runs. The
+	// sidecar calls it for a stream of Hold that has resumed a session.
+	TrimSession(context.Context, *TrimSessionRequest) (*TrimSessionResponse, error)
+	// Reports that work still runs one TTL after it was told to stop, so that its locks block other clients. The views
+	// and an alert show each of them until it is released. Repeat the call once a minute.
+	ReportStuckWork(context.Context, *ReportStuckWorkRequest) (*ReportStuckWorkResponse, error)
 	mustEmbedUnimplementedSessionServiceServer()
 }
 
@@ -157,6 +191,12 @@ func (UnimplementedSessionServiceServer) ListSessions(context.Context, *ListSess
 }
 func (UnimplementedSessionServiceServer) CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method CloseSession not implemented")
+}
+func (UnimplementedSessionServiceServer) TrimSession(context.Context, *TrimSessionRequest) (*TrimSessionResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method TrimSession not implemented")
+}
+func (UnimplementedSessionServiceServer) ReportStuckWork(context.Context, *ReportStuckWorkRequest) (*ReportStuckWorkResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ReportStuckWork not implemented")
 }
 func (UnimplementedSessionServiceServer) mustEmbedUnimplementedSessionServiceServer() {}
 func (UnimplementedSessionServiceServer) testEmbeddedByValue()                        {}
@@ -258,6 +298,42 @@ func _SessionService_CloseSession_Handler(srv interface{}, ctx context.Context, 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _SessionService_TrimSession_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TrimSessionRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SessionServiceServer).TrimSession(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SessionService_TrimSession_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SessionServiceServer).TrimSession(ctx, req.(*TrimSessionRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _SessionService_ReportStuckWork_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReportStuckWorkRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SessionServiceServer).ReportStuckWork(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: SessionService_ReportStuckWork_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SessionServiceServer).ReportStuckWork(ctx, req.(*ReportStuckWorkRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // SessionService_ServiceDesc is the grpc.ServiceDesc for SessionService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -280,6 +356,14 @@ var SessionService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "CloseSession",
 			Handler:    _SessionService_CloseSession_Handler,
+		},
+		{
+			MethodName: "TrimSession",
+			Handler:    _SessionService_TrimSession_Handler,
+		},
+		{
+			MethodName: "ReportStuckWork",
+			Handler:    _SessionService_ReportStuckWork_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{
