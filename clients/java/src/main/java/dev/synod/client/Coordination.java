@@ -212,6 +212,11 @@ public final class Coordination implements AutoCloseable {
         }
     }
 
+    /** Signals all work and closes the client, without a time to finish. Never throws. */
+    public void forceClose() {
+        closeNow();
+    }
+
     private void closeNow() {
         renewing.lock();
         try {

@@ -135,8 +135,15 @@ public final class LockHandle implements AutoCloseable {
         Futures.whenDone(released, (nothing, failure) -> limit.cancel(false));
     }
 
-    /** As {@link #revoke}, but keeps the lock for as long as the handle is open. */
-    void signal(String reason) {
+    /**
+     * Tells the work under this handle to stop, for example because a part of it has failed. The handle
+     * counts as lost at once, and its listeners are called. The lock stays held until they have returned and
+     * the handle is closed. This method does not wait.
+     *
+     * @param reason the text of the {@link Loss}
+     */
+    public void signal(String reason) {
+        Objects.requireNonNull(reason, "the reason is null");
         signal(new Loss(Loss.Kind.RELEASED, reason));
     }
 

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 public final class Run {
     private final StreamHold hold;
     private final HoldResponse.Granted grant;
+    private volatile boolean finished;
 
     /** How a run has ended. */
     public enum Outcome {
@@ -99,6 +100,14 @@ public final class Run {
     }
 
     /**
+     * Declares that the work is complete. Without this call, a run that ends after its signal is recorded as
+     * lost, because the client cannot know whether it has stopped early. An error still counts.
+     */
+    public void markFinished() {
+        finished = true;
+    }
+
+    /**
      * Records the outcome, releases the lock, and waits for that, at most as long as a call may take. Only
      * the first outcome counts. Do not call this in a {@link JobTask}, whose outcome the client records.
      *
@@ -110,7 +119,8 @@ public final class Run {
 
     /** As {@link #end(Outcome)}, with an error. The cluster keeps 200 bytes of its first line. */
     public boolean end(Outcome outcome, String error) {
-        hold.end(JobOutcome.valueOf("JOB_OUTCOME_" + outcome.name()), error, false);
+        Outcome reported = outcome == Outcome.SUCCEEDED && !finished && !isHeld() ? Outcome.LOST : outcome;
+        hold.end(JobOutcome.valueOf("JOB_OUTCOME_" + reported.name()), error, false);
         return hold.awaitEnded().isEmpty();
     }
 
