@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
+import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReleasedReplicasTest {
     private static final String FIRST_WITH_GROUPS = "4c9633d1";
     private static final String FIRST_WITH_DETAILS = "355fc7c7";
+    private static final String FIRST_WITH_APPENDIX = "735b8ddfe";
 
     /** Each line is a record in hexadecimal digits. */
     private static List<String> lines(String commit) throws IOException {
@@ -80,8 +82,21 @@ final class ReleasedReplicasTest {
                 .containsExactly(7, List.of(5, 23), List.of(1, 9), 4, 3_600, List.of(-5, 77));
     }
 
+    @Test
+    void aReplicaKeepsItsAppendix() throws IOException {
+        assertThat(lines(FIRST_WITH_APPENDIX)).map(line -> Objects.requireNonNull(decode(line).details()))
+                .map(details -> Objects.requireNonNull(details.appendix()))
+                .extracting(it -> shards(it.delayed()),
+                        it -> it.reserved().stream().map(ReleasedReplicasTest::shards).toList(),
+                        it -> shards(it.recovered()), Appendix::retry, Appendix::isInCrashLoop)
+                .containsExactly(tuple(List.of(), List.of(), List.of(), -1, false),
+                        tuple(List.of(), List.of(List.of(0, 11), List.of(4)), List.of(), -1, false),
+                        tuple(List.of(), List.of(), List.of(9), 5, false),
+                        tuple(List.of(1, 23), List.of(), List.of(), -1, true));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS})
+    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS, FIRST_WITH_APPENDIX})
     void aRecordIsWrittenWithTheSameBytesAndAtMostFurtherFields(String commit) throws IOException {
         assertThat(lines(commit)).hasSize(4).allSatisfy(
                 line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).startsWith(line));

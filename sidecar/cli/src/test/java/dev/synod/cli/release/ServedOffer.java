@@ -67,11 +67,14 @@ final class ServedOffer implements AutoCloseable {
         http("POST", "/v1/LockService/AcquireLock", "{\"nonsense\":1}");
         firstLine("/v1/watch/old/");
         firstLine("/v1/changes/old/");
+        firstLine("/v1/observe/old/election");
+        firstLine("/v1/observe-group/old");
         probes("/v1/elections/old/election/is-leader");
         probes("/healthz/live");
         probes("/healthz/started");
         probes("/healthz/ready");
         probes("/healthz/work");
+        probes("/healthz/work?seconds=5");
         for (Node node : nodes) {
             metrics(ask("GET", node.ports().ofProbes(), "/metrics", "").body());
         }
