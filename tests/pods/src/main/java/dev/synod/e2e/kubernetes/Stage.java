@@ -67,13 +67,9 @@ public final class Stage implements AutoCloseable {
         return "synod/sidecar:again";
     }
 
-    /**
-     * The image of the sidecar of a release; empty if there is none.
-     *
-     * @param release {@code previous}, or one of {@code first} to {@code eighth}
-     */
-    public static String releasedSidecarImage(String release) {
-        return System.getProperty("synod.e2e." + release, "");
+    /** The image of the sidecar of the last release; empty if there is none. */
+    public static String previousSidecarImage() {
+        return System.getProperty("synod.e2e.previous", "");
     }
 
     /** The client of the API server. */

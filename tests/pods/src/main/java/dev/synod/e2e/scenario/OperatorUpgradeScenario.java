@@ -25,7 +25,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     void operatorMembersAndAgentsAreUpgradedAndAHolderKeepsItsLock() {
         String chart = System.getProperty("synod.e2e.previousChart", "");
         assumeThat(chart).as("the chart of the previous release").isNotEmpty();
-        String previous = Stage.releasedSidecarImage("previous");
+        String previous = Stage.previousSidecarImage();
         ClusterUnderTest cluster = shared();
         type(INSTALL.replace("charts/synod", "'" + chart + "'")
                 + " --set image.tag=previous --set sidecar.image.tag=previous");
