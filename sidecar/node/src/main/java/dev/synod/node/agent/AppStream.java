@@ -106,10 +106,12 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private void leave() {
         if (!gone) {
             gone = true;
-            if (presence.hasLeft()) {
-                linger.outlast(grace);
-            }
-            driver.left(number, presence.hasLeft());
+            presence.ended(hasLeft -> {
+                if (hasLeft) {
+                    linger.outlast(grace);
+                }
+                driver.left(number, hasLeft);
+            });
         }
     }
 

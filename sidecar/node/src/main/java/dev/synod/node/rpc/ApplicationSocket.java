@@ -23,6 +23,8 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.util.AsciiString;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.DatagramChannel;
 import java.util.Objects;
 import jdk.net.ExtendedSocketOptions;
 import jdk.net.UnixDomainPrincipal;
@@ -38,6 +40,7 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
             NioChannelOption.of(ExtendedSocketOptions.SO_PEERCRED);
     /** Pings, headers and errors are smaller than this. They are also sent to a client that reads nothing. */
     private static final int PART_BYTES_MIN = 4_096;
+    private static final int PORT_MAX = 65_535;
 
     private final Channel channel;
     private Runnable partSent = () -> {};
@@ -75,7 +78,29 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
 
     /** Whether the other end is this socket, so that no proxy and no network lies between. */
     boolean leadsTo(ClientSocket named) {
-        return Objects.equals(named, ClientSockets.of(channel.remoteAddress(), channel.localAddress()));
+        return Objects.equals(named.toBuilder().clearWitnessPort().build(),
+                ClientSockets.of(channel.remoteAddress(), channel.localAddress()));
+    }
+
+    /**
+     * Whether a UDP socket may be bound to this port at the address of the other end. The test sends no
+     * packet, so no firewall can change its result, and it also works while the client is paused.
+     */
+    boolean isWitnessOpen(int port) {
+        if (port < 1 || port > PORT_MAX || !(channel.remoteAddress() instanceof InetSocketAddress client)) {
+            return false;
+        }
+        try (DatagramChannel test = DatagramChannel.open()) {
+            test.bind(new InetSocketAddress(client.getAddress(), port));
+            return false;
+        } catch (IOException e) {
+            return true; // also for another cause, because the client then only keeps its guarantee
+        }
+    }
+
+    /** Runs a task on the event loop of the connection. */
+    void after(long nanos, Runnable task) {
+        var _ = Uncaught.after(channel.eventLoop(), nanos, task);
     }
 
     boolean isClosedByOtherEnd() {

@@ -16,6 +16,8 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
+import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -89,6 +91,29 @@ class PresenceTest {
     void aClientThatDiesWithUnreadDataGetsTheGrace() {
         name(own -> own);
         socket.config().setOption(ChannelOption.SO_LINGER, 0); // closes with a reset
+
+        closeSocket();
+
+        assertThat(grace()).isEqualTo(GRACE);
+    }
+
+    @Test
+    void aClientWhoseWitnessIsOpenKeepsItsGuaranteeAfterAReset() throws IOException {
+        try (var witness = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            assertThat(name(own -> own.setWitnessPort(witness.getLocalPort()))).isFalse();
+            socket.config().setOption(ChannelOption.SO_LINGER, 0);
+
+            closeSocket();
+
+            assertThat(grace()).isBetween(MOST_OF_THE_TTL, TTL);
+        }
+    }
+
+    @Test
+    void aClientThatClosesItsWitnessAndItsSocketGetsTheGrace() throws IOException {
+        try (var witness = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            name(own -> own.setWitnessPort(witness.getLocalPort()));
+        }
 
         closeSocket();
 

@@ -219,10 +219,15 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private void leave() {
         if (!gone) {
             gone = true;
-            if (attachment != null && presence.hasLeft()) {
-                attachments.left(attachment);
-            } else if (attachment != null) {
-                attachments.disconnected(attachment);
+            Attachment joined = attachment;
+            if (joined != null) {
+                presence.ended(hasLeft -> {
+                    if (hasLeft) {
+                        attachments.left(joined);
+                    } else {
+                        attachments.disconnected(joined);
+                    }
+                });
             }
         }
     }
