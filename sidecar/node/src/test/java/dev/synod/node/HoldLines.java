@@ -23,6 +23,7 @@ final class HoldLines implements AutoCloseable {
     final String status;
     private final BufferedReader in;
     private String sessionId = "";
+    private String secret = "";
 
     /** Asks for the upgrade, with further lines of headers. */
     HoldLines(int port, String... headers) throws IOException {
@@ -51,7 +52,15 @@ final class HoldLines implements AutoCloseable {
         var own = Objects.requireNonNull(ClientSockets.of(socket.getLocalSocketAddress(), null));
         send("{'open':{'identity':'%s','ttl':'%s','socket':%s}}".formatted(identity, ttl, JsonFormat.printer()
                 .omittingInsignificantWhitespace().print(direct ? own : own.toBuilder().setPort(1))));
-        sessionId = next("opened").get("sessionId").getAsString();
+        JsonObject opened = next("opened");
+        sessionId = opened.get("sessionId").getAsString();
+        secret = opened.get("secret").getAsString();
+        return this;
+    }
+
+    /** Asks for the session of another stream. */
+    HoldLines resume(HoldLines ended) throws IOException {
+        send("{'open':{'resume':{'sessionId':'%s','secret':'%s'}}}".formatted(ended.sessionId, ended.secret));
         return this;
     }
 

@@ -4,8 +4,10 @@ import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * All elections with their leaders and candidates. When a leader leaves, the next one is elected by the same
@@ -111,6 +113,17 @@ final class Elections {
             }
             settle(election);
         }
+    }
+
+    /** The commands that end all candidacies of a session, except the leaderships with the kept tokens. */
+    Stream<Command> trimming(long session, Set<Long> keptTokens) {
+        return claims.of(session).stream().mapMulti((claim, commands) -> {
+            long token = tokenOf(claim.name(), new Claimant(session, claim.owner()));
+            if (token == 0 || !keptTokens.contains(token)) {
+                commands.accept(
+                        new Command.Resign(Request.unremembered(session), claim.name(), claim.owner()));
+            }
+        });
     }
 
     /**

@@ -60,6 +60,8 @@ public final class Limits {
 
     /** Maximum number of holders of a semaphore. */
     public static final int HOLDERS_MAX = 65_536;
+    /** The greatest number of grants that stay when a session is trimmed. */
+    public static final int KEPT_TOKENS_MAX = 1_024;
 
     /** Maximum number of compares in a commit, and of operations in each of its branches. */
     public static final int OPERATIONS_MAX = 128;

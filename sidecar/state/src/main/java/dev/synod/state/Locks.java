@@ -3,8 +3,10 @@ package dev.synod.state;
 import dev.synod.bytes.MalformedException;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * All locks with their holders and queues. A command that frees a lock also grants it to the next claimant.
@@ -148,6 +150,19 @@ final class Locks {
             }
             settle(lock);
         }
+    }
+
+    /** The commands that end all claims of a session, except the grants with the kept tokens. */
+    Stream<Command> trimming(long session, Set<Long> keptTokens) {
+        Request request = Request.unremembered(session);
+        return claims.of(session).stream().mapMulti((claim, commands) -> {
+            long token = tokenOf(claim.name(), new Claimant(session, claim.owner()));
+            if (token == 0) {
+                commands.accept(new Command.CancelLock(request, claim.name(), claim.owner()));
+            } else if (!keptTokens.contains(token)) {
+                commands.accept(new Command.ReleaseLock(request, claim.name(), claim.owner(), token));
+            }
+        });
     }
 
     /**

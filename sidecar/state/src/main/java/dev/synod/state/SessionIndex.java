@@ -1,6 +1,7 @@
 package dev.synod.state;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -16,7 +17,7 @@ final class SessionIndex {
      * @param name name of the lock or election
      * @param owner name of the owner within the session
      */
-    private record Belonging(long session, String name, String owner) implements Comparable<Belonging> {
+    record Belonging(long session, String name, String owner) implements Comparable<Belonging> {
         @Override
         public int compareTo(Belonging other) {
             int order = Long.compare(session, other.session);
@@ -68,7 +69,8 @@ final class SessionIndex {
         return true;
     }
 
-    private Iterable<Belonging> of(long session) {
+    /** The claims of a session, ascending. */
+    Collection<Belonging> of(long session) {
         return all.subSet(new Belonging(session, "", ""), new Belonging(session + 1, "", ""));
     }
 }

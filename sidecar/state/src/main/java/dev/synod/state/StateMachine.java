@@ -10,8 +10,10 @@ import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -385,6 +387,19 @@ public final class StateMachine {
             case LOCK -> locks.tokenOf(name, claimant);
             case ELECTION -> elections.tokenOf(name, claimant);
         };
+    }
+
+    /**
+     * The first commands, at most {@code limit}, that release what a session holds or waits for.
+     *
+     * @param keptTokens the tokens of the grants that stay
+     * @param withKeys whether its bound keys are deleted too
+     */
+    public List<Command> trimming(long session, Set<Long> keptTokens, boolean withKeys, int limit) {
+        List<Command> commands = new ArrayList<>(values.trimming(session, withKeys ? limit : 0));
+        Stream.concat(locks.trimming(session, keptTokens), elections.trimming(session, keptTokens))
+                .limit(limit - commands.size()).forEach(commands::add);
+        return commands;
     }
 
     /** The position of a candidate in the queue of an election, from 1; 0 if it does not wait. */

@@ -84,6 +84,20 @@ final class Values {
         }
     }
 
+    /** Commands that delete at most {@code limit} keys of a session, unless they change meanwhile. */
+    List<Command> trimming(long session, int limit) {
+        List<Command> commands = new ArrayList<>();
+        for (Cursor pair = versions.boundFrom(session); commands.size() < limit && pair.exists()
+                && KeyIndex.numberAt(pair) == session; pair.next()) {
+            String key = KeyIndex.keyAt(pair).text();
+            var unchanged = new Compare.OfNumber(key, Compare.Target.MOD_REVISION, Compare.Relation.LESS,
+                    ledger.nextRevision());
+            commands.add(new Command.Commit(Request.unremembered(session), List.of(unchanged),
+                    List.of(new Operation.Delete(KeyRange.of(key))), List.of(), List.of()));
+        }
+        return commands;
+    }
+
     /** Whether the newest change is at {@code revision}. */
     boolean changedAt(long revision) {
         return newestChange == revision;

@@ -1,5 +1,6 @@
 package dev.synod.node.hold;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
@@ -9,7 +10,6 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
-import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
@@ -42,7 +42,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     /** The call that creates or closes the session. */
     private @Nullable LocalStream<?, ?> command;
     private HoldRequest.@Nullable Ping waitingPing;
+    /** Only in a resumed session. */
+    private @Nullable Trimming trimming;
     private long id;
+    private ByteString secret = ByteString.EMPTY;
     private long number;
     private long ttlNanos;
     private boolean isOpen;
@@ -59,20 +62,25 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     }
 
     void begin() {
+        if (isResumed()) {
+            attach(open.getResume().getSessionId(), open.getResume().getSecret());
+            return;
+        }
         var request = CreateSessionRequest.newBuilder().setNamespace(namespace()).setIdentity(identity());
         if (open.hasTtl()) {
             request.setTtl(open.getTtl());
         }
-        var call = client.unary(SessionServiceGrpc.getCreateSessionMethod(), this::attach, stream::fail);
+        var call = client.unary(SessionServiceGrpc.getCreateSessionMethod(),
+                created -> attach(created.getSessionId(), created.getSecret()), stream::fail);
         command = call;
         call.start(request.build());
     }
 
-    private void attach(CreateSessionResponse created) {
-        id = created.getSessionId();
-        ttlNanos = Durations.toNanos(created.getGrantedTtl());
+    private void attach(long key, ByteString proof) {
+        id = key;
+        secret = proof;
         AttachSessionRequest.Builder request = AttachSessionRequest.newBuilder();
-        request.getAttachBuilder().setSessionId(id).setSecret(created.getSecret());
+        request.getAttachBuilder().setSessionId(id).setSecret(secret);
         attachment.start();
         attachment.send(request.build());
     }
@@ -92,6 +100,11 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
 
     String identity() {
         return open.getIdentity();
+    }
+
+    /** Whether the session is that of an earlier stream, and only keeps the locks of work that still runs. */
+    boolean isResumed() {
+        return open.hasResume();
     }
 
     /** Whether the session accepts pings and holds. */
@@ -153,6 +166,9 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     void ping(HoldRequest.Ping ping) {
         waitingPing = ping;
         requested();
+        if (trimming != null) {
+            trimming.keep(ping.getKeptTokensList());
+        }
     }
 
     @Override
@@ -189,9 +205,11 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         }
         isOpen = true;
         number = attached.getSessionNumber();
+        ttlNanos = Durations.toNanos(attached.getTtl());
+        trimming = isResumed() ? new Trimming(client, id, ttlNanos) : null;
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
-                .setSessionId(id).setJobs(true).setJobControl(true).setGroups(true)
+                .setSessionId(id).setSecret(secret).setJobs(true).setJobControl(true).setGroups(true)
                 .setLockSets(true).setBoundKeys(true).setGroupTimes(true);
         stream.send(response);
         stream.readOn();
@@ -204,7 +222,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         isGuaranteed = reply.getState() == SessionState.SESSION_STATE_ACTIVE
                 || reply.getState() == SessionState.SESSION_STATE_SUSPENDED;
         if (!isGuaranteed && System.nanoTime() - unguaranteedSinceNanos > patienceNanos
-                && !stream.outlastsOutage()) {
+                && !isResumed() && !stream.outlastsOutage()) {
             // Without this, a client that waits for a lock would never learn that there is no quorum.
             stream.fail(Hold.noLeader());
             return;
@@ -238,6 +256,9 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     void end() {
         if (command != null) {
             command.cancel();
+        }
+        if (trimming != null) {
+            trimming.stop();
         }
         if (isClosing) {
             attachment.halfClose();

@@ -167,6 +167,11 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     private void ping(HoldRequest.Ping ping) {
+        if (ping.getKeptTokensCount() > (session().isResumed() ? Limits.KEPT_TOKENS_MAX : 0)) {
+            fail(Errors.malformed("a ping has %s kept tokens; allowed: at most %s, and only after resume"
+                    .formatted(ping.getKeptTokensCount(), Limits.KEPT_TOKENS_MAX)));
+            return;
+        }
         session().ping(ping);
         if (heardNanos - pingedNanos < PING_NANOS_MIN) {
             return;
@@ -189,6 +194,10 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     private void hold(HoldRequest.Hold received) {
         long id = received.getId();
+        if (session().isResumed()) {
+            fail(Errors.malformed("a resumed session accepts no hold; open a new session for it"));
+            return;
+        }
         if (id <= 0 || byId.containsKey(id)) {
             fail(Errors.malformed(
                     "the id of a hold is %s; use a number above 0 that no other hold has".formatted(id)));

@@ -63,9 +63,11 @@ import dev.synod.coordination.v1.ProclaimRequest;
 import dev.synod.coordination.v1.PruneJobsRequest;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReleaseLockRequest;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
 import dev.synod.coordination.v1.ResignRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
+import dev.synod.coordination.v1.TrimSessionRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchLockRequest;
@@ -127,7 +129,14 @@ public final class Methods {
                         if (request.getForce()) {
                             needs.session(BREAK, request.getSessionId());
                         }
-                    }));
+                    }),
+            method(SessionServiceGrpc.getTrimSessionMethod(), TrimSessionRequest.class,
+                    RELEASE, NEVER,
+                    "a known name", (request, needs) -> {}),
+            method(SessionServiceGrpc.getReportStuckWorkMethod(), ReportStuckWorkRequest.class,
+                    COMMAND, NEVER,
+                    "`hold` for each lock or election", (request, needs) -> request.getFencesList()
+                            .forEach(fence -> needs.name(HOLD, request.getNamespace(), fence.getName()))));
 
     private static final List<Method> LOCKS = List.of(
             method(LockServiceGrpc.getAcquireLockMethod(), AcquireLockRequest.class,

@@ -14,6 +14,8 @@ import dev.synod.coordination.v1.GetSessionResponse;
 import dev.synod.coordination.v1.ListSessionsRequest;
 import dev.synod.coordination.v1.ListSessionsResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.TrimSessionRequest;
+import dev.synod.coordination.v1.TrimSessionResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
@@ -24,6 +26,7 @@ import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.Command;
 import dev.synod.state.Label;
+import dev.synod.state.Limits;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
@@ -33,12 +36,15 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** The service for sessions. */
 final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private static final int TTL_MILLIS_DEFAULT = 10_000;
     private static final Duration GRACE_DEFAULT = Duration.ofMillis(500);
+    /** The commands of one call of TrimSession, which must leave room for those of other clients. */
+    private static final int TRIMMED_MAX = 16;
 
     private final Coordinator coordinator;
     private final UnaryCalls calls;
@@ -179,6 +185,33 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
                         }
                     });
         });
+    }
+
+    @Override
+    public void trimSession(TrimSessionRequest request, StreamObserver<TrimSessionResponse> out) {
+        calls.answer(out, fields -> {
+            fields.namespace(request.getNamespace());
+            if (request.getKeptTokensCount() > Limits.KEPT_TOKENS_MAX) {
+                fields.invalid("kept_tokens", "has %s tokens; allowed: at most %s"
+                        .formatted(request.getKeptTokensCount(), Limits.KEPT_TOKENS_MAX));
+            }
+            long session = fields.proven(request.getSessionId());
+            if (session == SessionIds.ENDED) {
+                throw Errors.sessionEnded();
+            }
+            Set<Long> kept = Set.copyOf(request.getKeptTokensList());
+            return calls.read(fields, Consistency.linearizable(),
+                    state -> state.trimming(session, kept, request.getKeys(), TRIMMED_MAX))
+                    .thenCompose(this::trim);
+        });
+    }
+
+    /** A lock may be granted before its wait is cancelled, so only a read that finds nothing is the end. */
+    private CompletableFuture<TrimSessionResponse> trim(List<Command> commands) {
+        List<CompletableFuture<Boolean>> done = commands.stream().map(calls::submitUnlessRefused).toList();
+        return CompletableFuture.allOf(done.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> TrimSessionResponse.newBuilder()
+                        .setMore(done.stream().anyMatch(CompletableFuture::join)).build());
     }
 
     private static CloseSessionResponse closed(Answer answer) {

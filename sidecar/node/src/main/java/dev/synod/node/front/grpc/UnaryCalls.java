@@ -173,6 +173,15 @@ public final class UnaryCalls {
                 .thenApply(answer -> response.apply(replied(answer, command)));
     }
 
+    /** Submits a command that may have become unnecessary. The result is false if it was refused. */
+    CompletableFuture<Boolean> submitUnlessRefused(Command command) {
+        return coordinator.submit(command, timeout()).thenApply(answer -> switch (answer) {
+            case Answer.Replied replied -> !(replied.reply() instanceof Reply.Refused);
+            case Answer.Failed failed -> throw Errors.failed(failed);
+            default -> throw unexpected(answer);
+        });
+    }
+
     /** Reads a few items with {@code query}, which may throw a status. */
     <T> CompletableFuture<T> read(Consistency consistency, Function<StateMachine, T> query) {
         return coordinator.read(consistency, timeout(), query);
