@@ -38,7 +38,7 @@ const (
 	JobAction_JOB_ACTION_RESUME JobAction = 3
 	// Signals the current run, which is not repeated. Without one, it cancels a trigger or a repetition that waits.
 	JobAction_JOB_ACTION_STOP JobAction = 4
-	// The same, also for a job with without_signal, whose work may then continue without the lock. Needs release 0.6.0.
+	// The same, and frees the lock of the run at once. Its work may then continue without the lock.
 	JobAction_JOB_ACTION_FORCE_STOP JobAction = 5
 	// A trigger whose run has the time in planned. It is refused while a trigger for another time waits. Needs release
 	// 0.7.0.

@@ -16,7 +16,7 @@ public enum Control {
     RESUME,
     /** Stops the current run. Without one, it cancels a trigger or a repetition that waits. */
     STOP,
-    /** The same, also if the client of the run cannot end its work, or has lost its lock. */
+    /** The same, also if the work does not end, or has lost its lock. The member then breaks the lock. */
     FORCE_STOP;
 
     private static final int BY_BYTES_MAX = 100;

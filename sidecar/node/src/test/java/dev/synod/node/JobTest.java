@@ -293,17 +293,18 @@ final class JobTest {
     }
 
     @Test
-    void forAClientOfAnEarlierReleaseAStopEndsTheHold() throws Exception {
-        HoldLines client = connect().open("web");
-        trigger(client, "");
+    void aForcedStopFreesTheLockOfARunThatDoesNotEnd() throws Exception {
+        for (String fields : List.of(",'jobControl':true", "")) {
+            HoldLines client = connect().open("web");
+            trigger(client, fields);
+            control("report", JobAction.JOB_ACTION_STOP);
+            assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_RUNNING);
 
-        control("report", JobAction.JOB_ACTION_STOP);
+            control("report", JobAction.JOB_ACTION_FORCE_STOP);
 
-        assertThat(awaitLine(client, "ended").get("reason").getAsString()).isEqualTo("STOPPED");
-        assertThat(job("report").getRuns(0).getOutcome()).as("the lock stays for one TTL")
-                .isEqualTo(JobOutcome.JOB_OUTCOME_RUNNING);
-        client.send("{'close':{}}");
-        until(() -> job("report").getRuns(0).getOutcome() == JobOutcome.JOB_OUTCOME_STOPPED);
+            assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_STOPPED);
+            assertThat(client.ended(1)).startsWith("BROKEN").contains("given up by");
+        }
     }
 
     @Test

@@ -31,10 +31,7 @@ import java.util.function.Consumer;
 final class JobHold extends Hold implements JobOwner {
     private final JobClaim claim;
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
-    /** Whether the client has got its last message, while the run keeps its lock. */
-    private boolean hasEndedEarly;
     private boolean hasStarted;
-    private Runnable cancelDrop = () -> {};
 
     JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
             JobSettings settings) {
@@ -57,7 +54,7 @@ final class JobHold extends Hold implements JobOwner {
                 .with(job.hasTimeLimit()
                         ? limitSeconds * 1_000 + job.getTimeLimit().getNanos() / 1_000_000
                         : JobSettings.NO_TIME_LIMIT, job.getRetries())
-                .withSignal(!job.getWithoutSignal());
+                .withSignal(request.getJobControl() && !job.getWithoutSignal());
     }
 
     private String name() {
@@ -108,7 +105,6 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     void stop() {
-        cancelDrop.run();
         claim.stop();
     }
 
@@ -178,13 +174,7 @@ final class JobHold extends Hold implements JobOwner {
             stream.send(
                     HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder().setId(request.getId())
                             .setReason(signal.name()).setMessage(why)));
-            return;
         }
-        // Such a client sends no drop after the end. In one TTL it has read the end, or has no guarantee.
-        hasEndedEarly = true;
-        stream.ended(request.getId(), Status.FAILED_PRECONDITION.withDescription(why), signal.name());
-        cancelDrop = stream.session().schedule(stream.session().ttlNanos(),
-                () -> claim.drop(Report.of(Run.Outcome.LOST)));
     }
 
     @Override
@@ -203,9 +193,6 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public void ended(Ending ending) {
-        if (hasEndedEarly) {
-            return; // the client may use the id again
-        }
         long id = request.getId();
         switch (ending) {
             case Ending.Dropped _ -> stream.ended(id, Status.OK, "DROPPED");
@@ -226,7 +213,6 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public void idle() {
-        cancelDrop.run();
         stream.forget(this);
     }
 }

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The service that lists, controls and deletes jobs. The stream {@code Hold} runs them. */
@@ -146,7 +147,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                 fields.invalid("planned", "is invalid; allowed: whole seconds in the years 1 to 9999");
             }
             fields.check();
-            return change(fields, key, (jobs, value) -> {
+            CompletableFuture<ControlJobResponse> changed = change(fields, key, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
                     throw Errors.jobNotFound(name, namespace.name());
@@ -165,7 +166,22 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                     throw Errors.jobRefuses(name, String.valueOf(e.getMessage()));
                 }
             });
+            return request.getAction() == JobAction.JOB_ACTION_FORCE_STOP
+                    ? changed.thenCompose(response -> breakForcedRun(fields, key).thenApply(_ -> response))
+                    : changed;
         });
+    }
+
+    /** Its client keeps the lock while the work runs. The record comes first, so the run counts as stopped. */
+    private CompletableFuture<?> breakForcedRun(RequestFields fields, String key) {
+        return calls.read(fields, Consistency.linearizable(), state -> {
+            var jobs = new StoredJobs(state);
+            return jobs.values(KeyRange.of(key), 1).stream()
+                    .flatMap(value -> Stream.ofNullable(jobs.entry(value)))
+                    .flatMap(entry -> entry.forcedRelease().stream()).findFirst();
+        }).thenCompose(command -> command.isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : calls.submitUnlessRefused(command.get()));
     }
 
     /** The client can claim any name, so the one that its connection proves is added. */

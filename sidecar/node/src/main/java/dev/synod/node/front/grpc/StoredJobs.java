@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of jobs from the state of a member at one time, on the event loop. */
@@ -45,6 +46,16 @@ final class StoredJobs {
     record Entry(String name, @Nullable JobRecord record, JobState state, long nowSeconds, boolean isLocked) {
         boolean isIdle(long idleSeconds) {
             return record != null && record.isIdle(idleSeconds, nowSeconds, isLocked);
+        }
+
+        /** The command that frees the lock of the current run, if somebody has forced that run to stop. */
+        Optional<Command> forcedRelease() {
+            return Stream.ofNullable(record).flatMap(it -> it.runs().stream())
+                    .filter(run -> run.outcome() == Run.Outcome.RUNNING
+                            && run.details().stop() == Run.Stop.FORCED)
+                    .findFirst()
+                    .map(run -> new Command.BreakLock(Request.NONE, name, run.token(),
+                            run.details().error()));
         }
     }
 
