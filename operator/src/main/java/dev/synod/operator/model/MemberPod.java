@@ -34,6 +34,10 @@ final class MemberPod {
     /** The default of Kubernetes. The sidecar needs 10 s of it after the application has ended. */
     private static final long GRACE_SECONDS = 30;
     private static final String HTTP_ENDPOINT = "SYNOD_HTTP_ENDPOINT";
+    private static final String FINISH_SECONDS = "SYNOD_FINISH_SECONDS";
+    private static final long FINISH_SECONDS_MAX = 86_400;
+    /** After a run, the application needs 5 s to end, and then the sidecar needs its 10 s. */
+    private static final long REST_SECONDS = 15;
     static final int READABLE_BY_GROUP = 0440;
     private static final int READABLE_BY_ALL = 0444;
 
@@ -106,14 +110,25 @@ final class MemberPod {
                         .build();
     }
 
-    /** Tells the application's containers the address of the HTTP API, unless they set their own. */
-    static void addHttpEndpoint(DesiredObjects desired, PodSpec pod) {
-        String address = "127.0.0.1:" + desired.spec().sidecar().ports().http();
+    /**
+     * Tells the application's containers the address of the HTTP API, and how long a run of a job may take to
+     * finish, unless they set their own.
+     */
+    static void addClientSettings(DesiredObjects desired, PodSpec pod) {
+        addVariable(pod, HTTP_ENDPOINT, "127.0.0.1:" + desired.spec().sidecar().ports().http());
+        long graceSeconds = pod.getTerminationGracePeriodSeconds();
+        if (graceSeconds != GRACE_SECONDS) {
+            addVariable(pod, FINISH_SECONDS,
+                    Long.toString(Math.clamp(graceSeconds - REST_SECONDS, 0, FINISH_SECONDS_MAX)));
+        }
+    }
+
+    private static void addVariable(PodSpec pod, String name, String value) {
         Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
                 .filter(container -> !container.getName().equals(SidecarContainer.NAME))
                 .map(Container::getEnv)
-                .filter(variables -> variables.stream().noneMatch(it -> HTTP_ENDPOINT.equals(it.getName())))
-                .forEach(variables -> variables.add(SidecarContainer.variable(HTTP_ENDPOINT, address)));
+                .filter(variables -> variables.stream().noneMatch(it -> name.equals(it.getName())))
+                .forEach(variables -> variables.add(SidecarContainer.variable(name, value)));
     }
 
     private static List<Volume> volumes(DesiredObjects desired, AccessMounts access) {

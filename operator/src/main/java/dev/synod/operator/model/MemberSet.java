@@ -47,7 +47,7 @@ final class MemberSet {
                 .addToAnnotations(AppImages.ANNOTATION, AppImages.text(pod.getSpec().getContainers()))
                 .endMetadata().build();
         PodMetadata.add(desired.spec().pods(), template.getMetadata());
-        MemberPod.addHttpEndpoint(desired, template.getSpec());
+        MemberPod.addClientSettings(desired, template.getSpec());
         Spreading.makeRevocable(desired, set, template);
         if (desired.hasDefaultPriority()) {
             template.getSpec().setPriorityClassName(desired.settings().priorityClass());

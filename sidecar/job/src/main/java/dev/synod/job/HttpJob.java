@@ -13,13 +13,21 @@ import java.util.regex.Pattern;
  *
  * @param line that text without comments, and with the number of its port
  * @param check a path that must answer before a run is taken; empty if a connection is enough
+ * @param finishWithinMillis {@link #UNSET} if the line leaves it to the grace period of the pod
+ * @param signalsLoss whether the server is told of a lost lock, although it is not told of a stop
  * @param needsLeader whether only the pod that leads its election takes runs
  */
 public record HttpJob(String line, String name, JobSettings settings, int port, String path, String check,
-        long finishWithinMillis, String method, List<HttpHeader> headers, boolean needsLeader) {
+        long finishWithinMillis, boolean signalsLoss, String method, List<HttpHeader> headers,
+        boolean needsLeader) {
+    /** Stands for a time that the line does not have. */
+    public static final long UNSET = -1;
+    /** The time to finish in a pod with the default grace period of Kubernetes. */
+    public static final long DEFAULT_FINISH_SECONDS = 25;
+
+    private static final long FINISH_MILLIS_MAX = 24 * 3_600_000;
     private static final int JOBS_MAX = 16;
     private static final int TEXT_LENGTH_MAX = 16 << 10;
-    private static final long FINISH_MILLIS_MAX = 24 * 3_600_000;
     private static final List<String> KEYS = List.of("schedule", "port", "path", "zone", "catch-up",
             "attempts", "retries", "time-limit", "finish-within", "check", "signal", "method", "header",
             "replica");
@@ -84,6 +92,7 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
                         .formatted(key));
             }
         }
+        String signal = choice(fields, "signal", "loss", "close", "none");
         JobSettings settings = JobSettings
                 .of(fields.getOrDefault("schedule", ""), fields.getOrDefault("zone", ""),
                         fields.containsKey("catch-up")
@@ -94,15 +103,24 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
                         ? millis(fields, "time-limit")
                         : JobSettings.NO_TIME_LIMIT,
                         number(fields, "retries", 0, JobSettings.RETRIES_MAX))
-                .withSignal(choice(fields, "signal", "close", "none").equals("close"));
-        long finishMillis = millis(fields, "finish-within");
+                .withSignal(signal.equals("close"));
+        long finishMillis = fields.containsKey("finish-within") ? millis(fields, "finish-within") : UNSET;
         if (finishMillis > FINISH_MILLIS_MAX) {
             throw invalid(fields, "finish-within", "at most 24h");
         }
         return new HttpJob(plain.toString(), name, settings, number(fields, "port", 1, 65_535),
-                path(fields, "path"), path(fields, "check"), finishMillis,
+                path(fields, "path"), path(fields, "check"), finishMillis, signal.equals("loss"),
                 choice(fields, "method", "POST", "GET", "PUT", "PATCH", "DELETE"), List.copyOf(headers),
                 choice(fields, "replica", "any", "leader").equals("leader"));
+    }
+
+    /** This job, with a time to finish unless it has one. */
+    public HttpJob finishingByDefaultWithin(long seconds) {
+        long millis = Math.min(seconds, FINISH_MILLIS_MAX / 1_000) * 1_000;
+        return finishWithinMillis != UNSET
+                ? this
+                : new HttpJob("%s finish-within=%ss".formatted(line, millis / 1_000), name, settings, port,
+                        path, check, millis, signalsLoss, method, headers, needsLeader);
     }
 
     /** The keys of Secrets in its headers, each as {@code NAME/KEY}. */

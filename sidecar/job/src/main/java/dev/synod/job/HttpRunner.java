@@ -14,11 +14,14 @@ import java.util.function.Consumer;
  *   <li>It checks the application and the leadership before each run. If that fails, it gives the run back
  *   with the reason. It asks again when a check has passed, and when the record lacks a recent refusal, so
  *   that the job is not pruned. A leader also asks when the record has the refusal of another pod.
- *   <li>It signals a run by closing its connection. The application cannot say when its work has ended, so
- *   the lock is kept for one more TTL.
- *   <li>With {@code signal=none}, closing would only hide that the work continues. So it keeps the connection
- *   until the answer, a forced stop, or the end of the agent. If the lock is lost before that, it refuses all
- *   runs, and looks for a forced stop in the record.
+ *   <li>Most handlers continue after a disconnect, so closing would only hide that the work continues. It
+ *   keeps the connection and the lock until the answer, a forced stop, or the end of the agent. If the lock
+ *   is lost before that, it refuses all runs, and looks for a forced stop in the record.
+ *   <li>When it can no longer keep the lock, it closes its half of the connection, unless the job has
+ *   {@code signal=none}. If the server then closes the other half without an answer, the work may continue,
+ *   so the request still counts as open.
+ *   <li>With {@code signal=close}, the job promises that its handler ends soon after a disconnect. So the
+ *   runner closes the connection for every stop, and keeps the lock for one more TTL.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -57,6 +60,8 @@ public final class HttpRunner {
     /** The token of the run whose request is open; 0 for none. Outside RUNNING, it has lost its lock. */
     private long requested;
     private Runnable closeRequest = () -> {};
+    /** Whether the server was told that this request loses its lock. */
+    private boolean isSignalled;
     private boolean isReading;
     private Report interruption = Report.of(Outcome.LOST);
     /** Why this pod takes no run; empty if its last check has passed. */
@@ -134,6 +139,7 @@ public final class HttpRunner {
         lastEnding = reason;
         if (phase == Phase.RUNNING && !job.settings().hasSignal()) {
             host.warn("the run of the job %s continues without its lock: %s".formatted(job.name(), message));
+            signalLoss(message);
             idle(TTL_NANOS); // the next hold would close a session that may still keep other pods away
         } else if (phase == Phase.WAITING || phase == Phase.DROPPING) {
             idle(isDropped ? 0 : SECOND_NANOS);
@@ -184,6 +190,8 @@ public final class HttpRunner {
             interrupt("this pod stops", true);
         } else if (hasSignal && leftNanos() <= 0) {
             interrupt("its session was not renewed in time", false); // another pod may soon get the lock
+        } else if (leftNanos() <= 0) {
+            signalLoss("its session was not renewed in time");
         }
     }
 
@@ -304,6 +312,7 @@ public final class HttpRunner {
         long token = granted;
         phase = Phase.RUNNING;
         requested = token;
+        isSignalled = false;
         closeRequest = host.send(report -> answered(token, report));
     }
 
@@ -319,7 +328,23 @@ public final class HttpRunner {
 
     // ---- the end of a run ---------------------------------------------------------------------------------
 
+    private void signalLoss(String why) {
+        if (job.signalsLoss() && !isSignalled) {
+            isSignalled = true;
+            interruption = new Report(Outcome.LOST, why, false);
+            host.warn("the run of the job %s is told to stop: %s".formatted(job.name(), why));
+            host.signal();
+        }
+    }
+
     private void answered(long token, Report report) {
+        if (requested == token && isSignalled && report.outcome() == Outcome.LOST) {
+            host.warn("""
+                    the server has not answered the run of the job %1$s, which may still work; when it has \
+                    ended, restart this pod or use "synodctl job stop %1$s --force\""""
+                    .formatted(job.name()));
+            return;
+        }
         if (requested == token) {
             requested = 0;
         }
@@ -330,7 +355,7 @@ public final class HttpRunner {
             case NOT_STARTED -> refuse(report.error(), false);
             // The work may continue without its connection.
             case LOST -> interrupt(report.error(), isStopping());
-            default -> drop(report);
+            default -> drop(isSignalled && !host.isMarkedFinished() ? interruption : report);
         }
     }
 

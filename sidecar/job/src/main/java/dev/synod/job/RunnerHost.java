@@ -63,6 +63,12 @@ public interface RunnerHost {
      */
     Runnable send(Consumer<Report> answered);
 
+    /** Closes the sending half of the connection of the open request. The server can still answer. */
+    void signal();
+
+    /** Returns whether the last answer has said that the work is complete, although it had its signal. */
+    boolean isMarkedFinished();
+
     /** Logs a warning. */
     void warn(String message);
 }

@@ -40,6 +40,8 @@ final class HttpRunnerTest {
         private Runnable endCheck = () -> {};
         private long guaranteedNanos = HttpRunner.TTL_NANOS;
         private boolean isRetired;
+        private boolean isSignalled;
+        private boolean isMarkedFinished;
         private int grants;
         private int endings;
 
@@ -145,6 +147,16 @@ final class HttpRunnerTest {
         public Runnable send(Consumer<Report> answered) {
             requests.add(answered);
             return () -> requests.remove(answered);
+        }
+
+        @Override
+        public void signal() {
+            isSignalled = true;
+        }
+
+        @Override
+        public boolean isMarkedFinished() {
+            return isMarkedFinished;
         }
 
         @Override
@@ -304,8 +316,53 @@ final class HttpRunnerTest {
     }
 
     @Test
-    void withoutItsGuaranteeARunIsClosedAndKeepsItsLockForOneTtl() throws InvalidJobException {
+    void byDefaultARunKeepsItsLockAfterAStopAndItsTimeLimit() throws InvalidJobException {
+        Pod pod = running("time-limit=5s");
+
+        job.control(Control.STOP);
+        pod.pass(5 * 60);
+
+        assertThat(pod.requests).hasSize(1);
+        assertThat(job.starts).hasSize(1);
+        assertThat(job.isLocked()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false, true, LOST", "'', true, true, SUCCEEDED", "signal=none, false, false, SUCCEEDED"})
+    void anAnswerAfterTheSignalIsASuccessOnlyIfItSaysSo(String settings, boolean isMarked,
+            boolean isSignalled, Run.Outcome outcome) throws InvalidJobException {
+        Pod pod = running(settings);
+        pod.guaranteedNanos = 0;
+        pod.pass(1);
+        assertThat(pod.isSignalled).isEqualTo(isSignalled);
+
+        pod.isMarkedFinished = isMarked;
+        pod.answer();
+
+        assertThat(job.outcomes()).containsExactly(outcome);
+    }
+
+    @Test
+    void aServerThatClosesTheConnectionAtTheSignalMayStillWork() throws InvalidJobException {
         Pod pod = running("");
+        pod.guaranteedNanos = 0;
+        pod.pass(1);
+        pod.guaranteedNanos = HttpRunner.TTL_NANOS;
+
+        pod.requests.removeFirst().accept(Report.of(LOST));
+        pod.pass(5 * 60);
+        assertThat(job.starts).hasSize(1);
+        assertThat(job.record().state(job.now)).isEqualTo(State.OVERDUE);
+
+        job.control(Control.FORCE_STOP);
+        job.breakLock();
+        pod.pass(60);
+        assertThat(pod.requests).hasSize(1);
+    }
+
+    @Test
+    void withoutItsGuaranteeARunIsClosedAndKeepsItsLockForOneTtl() throws InvalidJobException {
+        Pod pod = running("signal=close");
 
         pod.guaranteedNanos = 0;
         pod.pass(HttpRunner.TTL_NANOS / SECOND_NANOS);
@@ -331,7 +388,7 @@ final class HttpRunnerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"close, FINISHING, 1", "close, OUT_OF_TIME, 0", "none, OUT_OF_TIME, 1", "none, ENDING, 0"})
+    @CsvSource({"close, FINISHING, 1", "close, OUT_OF_TIME, 0", "loss, OUT_OF_TIME, 1", "loss, ENDING, 0"})
     void aStoppingPodClosesItsRequestOnlyWhenThatHelpsOrItsAgentEnds(String signal, Stage stage, int open)
             throws InvalidJobException {
         Pod pod = running("signal=" + signal);

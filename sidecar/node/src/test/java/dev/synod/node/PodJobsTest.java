@@ -155,8 +155,8 @@ final class PodJobsTest {
     }
 
     @Test
-    void aStopClosesTheConnection() throws Exception {
-        start("");
+    void aStopClosesTheConnectionOfAJobThatAsksForIt() throws Exception {
+        start("signal=close");
         Request run = nextRun();
 
         control(JobAction.JOB_ACTION_STOP);
@@ -197,7 +197,7 @@ final class PodJobsTest {
 
     @Test
     void aRunThatDoesNotFinishInTimeIsInterruptedAndUsesUpNoAttempt() throws Exception {
-        start("finish-within=1s attempts=2");
+        start("signal=close finish-within=1s attempts=2");
         Request run = nextRun();
 
         resign();
@@ -222,8 +222,8 @@ final class PodJobsTest {
     }
 
     @Test
-    void withoutASignalALateAnswerIsASuccessAndOnlyAForcedStopGivesUp() throws Exception {
-        start("signal=none time-limit=1s retries=2");
+    void byDefaultALateAnswerIsASuccessAndOnlyAForcedStopGivesUp() throws Exception {
+        start("time-limit=1s retries=2");
         Request late = nextRun();
         control(JobAction.JOB_ACTION_STOP);
         awaitProblem("time limit of 1 s");
@@ -259,6 +259,20 @@ final class PodJobsTest {
         run.answer(OK);
 
         assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED).getAttempt()).isEqualTo(1);
+    }
+
+    @Test
+    void byDefaultALostLockEndsTheInputOfTheServerWhichCanStillAnswer() throws Exception {
+        start("attempts=2");
+        Request lost = nextRun();
+
+        LockServiceGrpc.newBlockingStub(member.channel)
+                .breakLock(BreakLockRequest.newBuilder().setName("report").build());
+
+        assertThat(lost.socket.getInputStream().read()).isEqualTo(-1);
+        lost.answer(OK);
+        nextRun().answer(OK);
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED).getAttempt()).isEqualTo(2);
     }
 
     @Test
@@ -320,7 +334,7 @@ final class PodJobsTest {
 
     @Test
     void aJobOfTheLeaderRunsOnlyWhileItsPodLeads() throws Exception {
-        start("replica=leader", Map.of(Setting.ELECTION, "web", Setting.POD_UID, "a"));
+        start("signal=close replica=leader", Map.of(Setting.ELECTION, "web", Setting.POD_UID, "a"));
         next().answer(OK);
         awaitProblem("refused a run");
         try (HoldLines candidate = new HoldLines(agent.ports().ofHttp()).open("a")) {

@@ -16,11 +16,14 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponse;
@@ -54,7 +57,7 @@ public final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
     private @Nullable Future<?> timeout;
     private boolean wasSent;
     private int status;
-    private String location = "";
+    private HttpHeaders headers = EmptyHttpHeaders.INSTANCE;
     private boolean isOver;
 
     /**
@@ -139,7 +142,7 @@ public final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
         }
         if (part instanceof HttpResponse response) {
             status = response.status().code();
-            location = status / 100 == 3 ? response.headers().get("Location", "") : "";
+            headers = response.headers();
         }
         if (part instanceof HttpContent content) {
             ByteBuf bytes = content.content();
@@ -164,7 +167,22 @@ public final class Exchange extends SimpleChannelInboundHandler<HttpObject> {
     private void end(String failure) {
         if (!isOver) {
             close();
+            String location = status / 100 == 3 ? header("Location") : "";
             done.accept(new Result(wasSent, status, location, body.toString(UTF_8), failure));
+        }
+    }
+
+    /** A header of the response; empty if there is none. */
+    public String header(String name) {
+        return headers.get(name, "");
+    }
+
+    /** Closes the sending half of the connection. A request that is not sent yet is given up. */
+    public void closeOutput() {
+        if (!wasSent) {
+            end("the request was given up");
+        } else if (channel instanceof DuplexChannel duplex) {
+            var _ = duplex.shutdownOutput();
         }
     }
 

@@ -13,6 +13,7 @@ import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.job.Report;
 import dev.synod.job.RunnerHost;
+import dev.synod.node.http.Exchange;
 import dev.synod.node.leader.LeadingRoute;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalHold;
@@ -49,7 +50,7 @@ final class JobRunner implements RunnerHost {
     private @Nullable LocalHold session;
     private long hold;
     private HoldResponse.Granted grant = HoldResponse.Granted.getDefaultInstance();
-    private Runnable closeRequest = () -> {};
+    private @Nullable Exchange request;
 
     JobRunner(HttpJob job, Settings settings, LeadingRoute leading, HoldRequest.Open open, LocalClient client,
             EventLoopGroup loops) {
@@ -93,7 +94,9 @@ final class JobRunner implements RunnerHost {
     void close() {
         after(0, () -> {
             isClosed = true;
-            closeRequest.run();
+            if (request != null) {
+                request.close();
+            }
         });
     }
 
@@ -228,8 +231,18 @@ final class JobRunner implements RunnerHost {
 
     @Override
     public Runnable send(Consumer<Report> answered) {
-        closeRequest = requests.run(grant, later(answered))::close;
-        return closeRequest;
+        request = requests.run(grant, later(answered));
+        return request::close;
+    }
+
+    @Override
+    public void signal() {
+        Objects.requireNonNull(request).closeOutput();
+    }
+
+    @Override
+    public boolean isMarkedFinished() {
+        return Objects.requireNonNull(request).header("Synod-Finished").equalsIgnoreCase("true");
     }
 
     @Override

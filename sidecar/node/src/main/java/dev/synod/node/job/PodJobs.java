@@ -96,10 +96,15 @@ public final class PodJobs implements AutoCloseable {
      */
     public static PodJobs start(Settings settings, ServedApi api, EventLoopGroup loops, LeadingRoute leading,
             InetSocketAddress address) throws IOException, StartException {
-        List<HttpJob> jobs = jobs(settings);
+        List<HttpJob> written = jobs(settings);
+        List<HttpJob> jobs =
+                written.stream().map(job -> job.finishingByDefaultWithin(HttpJob.DEFAULT_FINISH_SECONDS))
+                        .toList();
         var finishWithin =
                 Duration.ofMillis(jobs.stream().mapToLong(HttpJob::finishWithinMillis).max().orElse(0));
-        HookPort hooks = finishWithin.isZero() ? null : new HookPort(address);
+        // The injection writes the time whenever it adds hooks. An agent outside a pod needs no such port.
+        HookPort hooks =
+                written.stream().anyMatch(job -> job.finishWithinMillis() > 0) ? new HookPort(address) : null;
         LocalClient client = LocalClient.ofThisProcess(api);
         HoldRequest.Open open =
                 HoldRequest.Open.newBuilder().setTtl(Durations.fromNanos(HttpRunner.TTL_NANOS))

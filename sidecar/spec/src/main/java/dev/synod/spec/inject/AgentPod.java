@@ -2,6 +2,7 @@ package dev.synod.spec.inject;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.synod.job.HttpJob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +25,8 @@ public final class AgentPod {
     public static final String INJECTED = "synod.dev/injected";
     static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String STARTUP_URL = "SYNOD_STARTUP_URL";
+    private static final String FINISH_SECONDS = "SYNOD_FINISH_SECONDS";
+    private static final String DEFAULT_FINISH = Long.toString(HttpJob.DEFAULT_FINISH_SECONDS);
     /** Not SYNOD_POD_ADDRESS, which would change the address that clients of ZooKeeper have. */
     private static final String PROBED_ADDRESS = "SYNOD_POD_PROBES_ADDRESS";
     private static final String NO_NAMESPACE = """
@@ -131,7 +134,8 @@ public final class AgentPod {
                 : variables(AgentContainer.ports(sidecar), agent.synodNamespace().isEmpty()
                         ? ""
                         : Fields.text(Fields.named(Fields.list(sidecar, "env"), NAMESPACE), "value"),
-                        AgentContainer.decidesReadiness(sidecar));
+                        AgentContainer.decidesReadiness(sidecar),
+                        Fields.text(Fields.named(Fields.list(sidecar, "env"), FINISH_SECONDS), "value"));
         List<String> previousSources = Fields.list(sidecar, "envFrom").stream().map(AgentPod::configMap)
                 .filter(name -> name.endsWith(Agent.Cluster.SUFFIX) || name.endsWith(Agent.Binding.SUFFIX))
                 .toList();
@@ -153,7 +157,8 @@ public final class AgentPod {
         }
         Map<String, String> variables =
                 variables(agent.ports(), agent.synodNamespace(),
-                        annotations.waitFor(agent) == Wait.READINESS);
+                        annotations.waitFor(agent) == Wait.READINESS,
+                        Long.toString(JobsAnnotation.finishSeconds(spec)));
         boolean withoutNamespace = false;
         for (Map<String, Object> container : applications) {
             setVariables(container, previous, variables);
@@ -162,7 +167,7 @@ public final class AgentPod {
             withoutNamespace |= !follows && !own;
         }
         // In the container of the agent, synodctl needs only the values that are not its defaults.
-        variables.entrySet().removeAll(variables(Agent.Ports.DEFAULT, "", false).entrySet());
+        variables.entrySet().removeAll(variables(Agent.Ports.DEFAULT, "", false, "").entrySet());
         variables.remove(STARTUP_URL);
         setVariables(sidecar, previous, variables);
         setSource(sidecar, previousSources, agent, follows || agent.source() instanceof Agent.Binding
@@ -217,7 +222,8 @@ public final class AgentPod {
         }
     }
 
-    private static Map<String, String> variables(Agent.Ports ports, String namespace, boolean startsEarly) {
+    private static Map<String, String> variables(Agent.Ports ports, String namespace, boolean startsEarly,
+            String finishSeconds) {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("SYNOD_ENDPOINT", "127.0.0.1:" + ports.api());
         variables.put("SYNOD_HTTP_ENDPOINT", "127.0.0.1:" + ports.http());
@@ -229,6 +235,9 @@ public final class AgentPod {
         }
         if (startsEarly) {
             variables.put(STARTUP_URL, AgentContainer.startupUrl(ports));
+        }
+        if (!finishSeconds.isEmpty() && !finishSeconds.equals(DEFAULT_FINISH)) {
+            variables.put(FINISH_SECONDS, finishSeconds);
         }
         return variables;
     }

@@ -34,16 +34,29 @@ public final class FinishHook {
     static boolean add(Object container, boolean canSleep) {
         Map<String, Object> lifecycle = Fields.createdObject(Fields.object(container), "lifecycle");
         Map<String, Object> own = Fields.object(lifecycle, "preStop");
-        Matcher sleep = SLEEP_COMMAND.matcher(own.containsKey("sleep")
-                ? "sleep " + Fields.text(own.get("sleep"), "seconds")
-                : Fields.list(own.get("exec"), "command").stream().map(String::valueOf)
-                        .collect(Collectors.joining(" ")));
+        Matcher sleep = sleep(own);
         if (!own.isEmpty() && (!sleep.matches() || !canSleep)) {
             return false;
         }
         lifecycle.put("preStop", Fields.of("httpGet",
                 Fields.of("path", own.isEmpty() ? PATH : PATH + "/" + sleep.group(1), "port", PORT)));
         return true;
+    }
+
+    /** The seconds for which the hook of a container sleeps; 0 if that is unknown. */
+    static int sleepOf(Object container) {
+        Map<String, Object> hook = Fields.object(container, "lifecycle", "preStop");
+        Matcher sleep = sleep(hook);
+        return sleep.matches()
+                ? Integer.parseInt(sleep.group(1))
+                : sleepSeconds(Fields.text(hook.get("httpGet"), "path"));
+    }
+
+    private static Matcher sleep(Map<String, Object> hook) {
+        return SLEEP_COMMAND.matcher(hook.containsKey("sleep")
+                ? "sleep " + Fields.text(hook.get("sleep"), "seconds")
+                : Fields.list(hook.get("exec"), "command").stream().map(String::valueOf)
+                        .collect(Collectors.joining(" ")));
     }
 
     /** Removes the hook, and gives the container its sleep back. */

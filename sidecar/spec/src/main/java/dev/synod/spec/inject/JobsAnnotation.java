@@ -3,6 +3,7 @@ package dev.synod.spec.inject;
 import dev.synod.job.HttpJob;
 import dev.synod.job.InvalidJobException;
 import dev.synod.job.JobSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -77,9 +78,11 @@ final class JobsAnnotation {
         if (!annotations.containsKey(JOBS)) {
             return Optional.empty();
         }
-        List<HttpJob> jobs = parse();
         List<String> lines = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
+        long finishSeconds = Math.max(0, graceSeconds(spec) - REST_SECONDS);
+        List<HttpJob> jobs =
+                parse().stream().map(job -> job.finishingByDefaultWithin(finishSeconds)).toList();
         for (HttpJob job : jobs) {
             check(job);
             lines.add(job.line() + (job.check().isEmpty() ? readinessCheck(job.port()) : ""));
@@ -89,9 +92,8 @@ final class JobsAnnotation {
             JobSettings.Stored settings = job.settings().stored();
             if (job.settings().hasSignal() && settings.timeLimitMillis() > 0 && settings.retries() > 0) {
                 warnings.add("""
-                        after its time limit, the job %s is retried while its handler may still work; add \
-                        signal=none, which needs agents of release 0.6"""
-                        .formatted(job.name()));
+                        after its time limit, the job %s is retried while its handler may still work; remove \
+                        signal=close unless the handler stops at a disconnect""".formatted(job.name()));
             }
         }
         // A flag, because an agent of an earlier release refuses to start with it. Kubernetes reads $$ as $.
@@ -174,6 +176,12 @@ final class JobsAnnotation {
         return grace.matches("[0-9]{1,18}") ? Long.parseLong(grace) : DEFAULT_GRACE_SECONDS;
     }
 
+    /** How long a run in a container of this pod may continue after TERM. */
+    static long finishSeconds(Map<String, Object> spec) {
+        int sleep = Fields.list(spec, "containers").stream().mapToInt(FinishHook::sleepOf).max().orElse(0);
+        return Math.clamp(graceSeconds(spec) - sleep - REST_SECONDS, 0, Duration.ofDays(1).toSeconds());
+    }
+
     /** An agent of release 0.5.0 does not read the variable with the probes. */
     private String readinessCheck(int port) {
         String probes = Fields.text(Fields.named(Fields.list(agent, "env"), PodProbe.VARIABLE), "value");
@@ -190,7 +198,7 @@ final class JobsAnnotation {
                 .anyMatch(Integer.toString(FinishHook.PORT)::equals);
         if (taken) {
             throw new InjectionException(
-                    "with finish-within, the agent needs port %d; change the port that uses it"
+                    "to let runs finish, the agent needs port %d; free it, or set finish-within=0s"
                             .formatted(FinishHook.PORT));
         }
         for (Object container : applications) {
@@ -198,7 +206,7 @@ final class JobsAnnotation {
             if (!FinishHook.add(container, !hasOldAgent) && !isRepeated) {
                 warnings.add("""
                         the container %s keeps its own preStop hook, so it gets TERM during a run; \
-                        finish-within works only if it then completes its requests"""
+                        the run can finish only if it then completes its requests"""
                         .formatted(Fields.text(container, "name")));
             }
         }

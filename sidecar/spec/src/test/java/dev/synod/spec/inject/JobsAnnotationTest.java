@@ -42,10 +42,27 @@ final class JobsAnnotationTest {
         assertThat(admit(JOB + "\n other\tschedule=\"0 3 * * *\" port=81 path=/$(A)\n")).isEmpty();
 
         assertThat(Fields.list(sidecar(), "args")).endsWith(
-                "--jobs=" + JOB + " check=/up;other schedule=\"0 3 * * *\" port=81 path=/$$(A)",
+                "--jobs=" + JOB + " finish-within=25s check=/up;"
+                        + "other schedule=\"0 3 * * *\" port=81 path=/$$(A) finish-within=25s",
                 "--jobs-namespace=$(SYNOD_NAMESPACE)");
         assertThat(Fields.object(sidecar(), "lifecycle")).asString().contains("synod-resign");
-        assertThat(app).doesNotContainKey("lifecycle");
+    }
+
+    @Test
+    void byDefaultARunMayUseTheGracePeriodOfItsPod() throws InjectionException {
+        Map<String, Object> spec = Fields.object(pod, "spec");
+        app.put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 7))));
+        for (int grace : List.of(630, 100)) {
+            spec.put("terminationGracePeriodSeconds", grace);
+
+            admit(JOB);
+
+            assertThat(Fields.list(sidecar(), "args"))
+                    .contains("--jobs=%s finish-within=%ss".formatted(JOB, grace - 5));
+            assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("port", 7_406);
+            assertThat(Fields.text(Fields.named(Fields.list(app, "env"), "SYNOD_FINISH_SECONDS"), "value"))
+                    .isEqualTo(Integer.toString(grace - 7 - 5));
+        }
     }
 
     @ParameterizedTest
@@ -89,15 +106,16 @@ final class JobsAnnotationTest {
         admit("a schedule='@every 2d' port=80 path=/1d catch-up=1d12h");
 
         assertThat(Fields.list(sidecar(), "args"))
-                .contains("--jobs=a schedule='@every 48h' port=80 path=/1d catch-up=24h12h");
+                .contains(
+                        "--jobs=a schedule='@every 48h' port=80 path=/1d catch-up=24h12h finish-within=25s");
     }
 
     @Test
     void doubtfulSettingsAndAHookOfTheApplicationGetWarnings() throws InjectionException {
         app.put("lifecycle", Fields.of("preStop", Fields.of("exec", Fields.of("command", List.of("quit")))));
 
-        assertThat(admit("a schedule='*/90 * * * *' port=80 path=/ finish-within=20s time-limit=9s retries=1")
-                .orElseThrow()).contains("@every 90m", "signal=none", "keeps its own preStop hook");
+        assertThat(admit("a schedule='*/90 * * * *' port=80 path=/ signal=close time-limit=9s retries=1")
+                .orElseThrow()).contains("@every 90m", "signal=close", "keeps its own preStop hook");
         assertThat(app.toString()).doesNotContain("7406");
     }
 
@@ -118,7 +136,7 @@ final class JobsAnnotationTest {
             JOB catch-up=2500ms                        | whole seconds, such as 90s
             JOB finish-within=0.5m1s                   | terminationGracePeriodSeconds to 36
             JOB finish-within=30s                      | terminationGracePeriodSeconds to 35
-            JOB signal=term                            | allowed: close, none
+            JOB signal=term                            | allowed: loss, close, none
             JOB header=token                           | write header="Name: value"
             JOB header='Content-Length: 3'             | reserved for the agent
             JOB header='A: ${secret:jobs/..}'          | write ${secret:NAME/KEY}
@@ -147,8 +165,8 @@ final class JobsAnnotationTest {
                   path=/#top header="A: b;  #${secret:jobs/token}" # the end
                 """);
 
-        assertThat(Fields.list(sidecar(), "args")).contains(
-                "--jobs=a schedule=@daily port=80 path=/#top header=\"A: b;  #$${secret:jobs/token}\"");
+        assertThat(Fields.list(sidecar(), "args")).asString().contains(
+                "--jobs=a schedule=@daily port=80 path=/#top header=\"A: b;  #$${secret:jobs/token}\" fin");
         assertThat(pod.toString())
                 .contains("{name=jobs, optional=true, items=[{key=token, path=jobs/token}]}");
         assertThat(Fields.object(sidecar(), "startupProbe", "httpGet")).containsEntry("path",
@@ -168,7 +186,7 @@ final class JobsAnnotationTest {
         assertThat(admit(JOB + " finish-within=20s")).isEmpty();
         assertThat(Fields.object(app, "lifecycle", "preStop", "httpGet")).containsEntry("path",
                 "/synod/finish/7");
-        admit(JOB);
+        admit(JOB + " finish-within=0s");
 
         assertThat(Fields.object(app, "lifecycle", "preStop")).isEqualTo(sleep);
     }

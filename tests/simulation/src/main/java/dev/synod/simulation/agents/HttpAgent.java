@@ -22,6 +22,7 @@ final class HttpAgent implements RunnerHost, SessionOwner {
 
     private final Pods pods;
     private final HttpJob job;
+    private Runnable signal = () -> {};
     private final PromiseOracle promises;
     private final HttpOracle oracle;
     private final Pod pod;
@@ -190,7 +191,23 @@ final class HttpAgent implements RunnerHost, SessionOwner {
                 }
             });
         }
+        // Some servers close the connection at the signal, while their handler continues.
+        signal = () -> {
+            if (handler.signal(pods.random().chance(0.3))) {
+                after(1, () -> answered.accept(Report.of(Outcome.LOST)));
+            }
+        };
         return handler::close;
+    }
+
+    @Override
+    public void signal() {
+        signal.run();
+    }
+
+    @Override
+    public boolean isMarkedFinished() {
+        return false;
     }
 
     @Override

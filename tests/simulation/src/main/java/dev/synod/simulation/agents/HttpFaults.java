@@ -62,7 +62,7 @@ final class HttpFaults {
         this.promises = promises;
         String line = "%s schedule='@every %ss' port=80 path=/ attempts=%s retries=%s time-limit=20s%s%s"
                 .formatted(JobOracle.NAME, JobOracle.PERIOD_SECONDS, JobOracle.ATTEMPTS, JobOracle.RETRIES,
-                        pods.random().chance(0.75) ? " signal=none" : "",
+                        pods.any(List.of("", "", " signal=none", " signal=close")),
                         pods.random().chance(0.6) ? " replica=leader" : "");
         try {
             this.job = HttpJob.parseAll(line, new TreeMap<>()).getFirst();

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * Checks the promises of HTTP jobs, beside those of {@link JobOracle}.
  *
  * <ul>
- *   <li>job-beside: without a signal, an agent sends no request while an earlier handler works, unless
- *   somebody has forced a stop since that began.
+ *   <li>job-beside: unless the job has signal=close, an agent sends no request while an earlier handler
+ *   works, except if somebody has forced a stop since that began.
  *   <li>job-leaving: no run starts in a pod that stops, hands over, or must lead and does not.
- *   <li>job-outcome: a run is stored with the answer of its handler, unless the cluster has ended its
- *   session, or its agent has ended.
+ *   <li>job-outcome: a run is stored with the answer of its handler, unless it had its signal, the
+ *   cluster has ended its session, or its agent has ended.
  *   <li>job-forced: a forced stop closes every request within half a minute in which nothing fails.
  *   <li>job-reason: the record has the reason of the pod that should run the job, and becomes overdue.
  *   <li>job-stuck: runs continue, although a person forces a stop only when the job is overdue.
@@ -57,6 +57,7 @@ final class HttpOracle {
         private @Nullable Outcome expected;
         private boolean isWorking = true;
         private boolean isConnected = true;
+        private boolean isSignalled;
         private boolean isForced;
         private int forcedSeconds;
 
@@ -68,10 +69,19 @@ final class HttpOracle {
         /** Returns whether the agent gets the answer. */
         boolean ends(Outcome outcome) {
             boolean wasConnected = isConnected;
-            expected = wasConnected ? outcome : expected;
+            expected = wasConnected && !isSignalled ? outcome : expected;
             isWorking = false;
             isConnected = false;
             return wasConnected;
+        }
+
+        /** Returns whether the server closes the connection without an answer. */
+        boolean signal(boolean closes) {
+            boolean wasConnected = isConnected;
+            isSignalled = true;
+            expected = Outcome.LOST;
+            isConnected &= !closes;
+            return wasConnected && closes;
         }
 
         void close() {
