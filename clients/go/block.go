@@ -16,7 +16,7 @@ type block struct{ cancel context.CancelCauseFunc }
 // WithLock runs work under a lock, and releases the lock when work has returned or panicked. The context of
 // work ends before that. A loss or [Client.Close] cancels it, and the error then is [ErrLockLost], joined with
 // the error of work. That [Error] has MaybeApplied if any write of work has succeeded, is under way, or has an
-// unknown outcome.
+// unknown outcome. The end of ctx also cancels the context of work, and does not release the lock.
 func (c *Client) WithLock(ctx context.Context, name string, work func(context.Context, *Hold) error,
 	options ...HoldOption) (err error) {
 	if work == nil {
@@ -38,7 +38,7 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 		cancel(nil) // for goroutines that work has left behind
 		delete(h.blocks, b)
 		if h.unwanted {
-			s.dropAfterBlocks(h)
+			s.dropAfterWork(h)
 		}
 		s.checkIdle()
 	})
@@ -51,6 +51,13 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 	if err != nil {
 		return err
 	}
+	defer context.AfterFunc(ctx, func() {
+		s.locked(func() {
+			if !h.ofCandidate { // a leadership outlasts its blocks, so this one alone keeps nobody waiting
+				s.expectEnd(h)
+			}
+		})
+	})()
 	before := h.writes.counts()
 	err = work(ctx, h)
 	return h.writes.explain(ctx, withLoss(err, h.EnsureHeld()), before)
@@ -58,7 +65,7 @@ func (h *Hold) run(ctx context.Context, work func(context.Context, *Hold) error)
 
 // releaseAfter releases a hold after its only block, and adds a loss to the error of that block.
 func (h *Hold) releaseAfter(err error) error {
-	if end := h.Release(); end != nil {
+	if end := h.release(); end != nil {
 		return h.writes.explain(h.ctx, withLoss(err, end), writeCounts{})
 	}
 	return err

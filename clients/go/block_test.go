@@ -80,6 +80,60 @@ func testBlocks(t *testing.T, sidecar *synodtest.Sidecar) {
 		must(rival.Lock(ctx, "closing", synod.Wait(0)))
 	})
 
+	t.Run("closing the client deletes its keys, and waits for the release of a lock", func(t *testing.T) {
+		c := client(t)
+		h := must(c.Lock(ctx, "unreleased"))
+		must(c.Bind(ctx, "unreleased/bound", nil))
+		must(c.Register(ctx, "unreleased/registered", nil))
+		closed := background(c.Close)
+		<-h.Context().Done()
+		eventually(func() bool { return len(must(rival.Keys(ctx, "unreleased/"))) == 0 })
+		isBusy(t, second(rival.Lock(ctx, "unreleased", brief)))
+		equal(t, len(closed), 0)
+		is(t, h.Release(), synod.ErrClosed)
+		is(t, <-closed, nil)
+		must(rival.Lock(ctx, "unreleased", synod.Wait(0)))
+	})
+
+	t.Run("neither the end of its context nor a release frees the lock of a block", func(t *testing.T) {
+		cancelled, cancel := context.WithCancel(ctx)
+		is(t, client(t).WithLock(cancelled, "running", func(work context.Context, h *synod.Hold) error {
+			cancel()
+			is(t, work.Err(), context.Canceled)
+			is(t, h.Release(), nil)
+			isBusy(t, second(rival.Lock(ctx, "running", brief)))
+			return nil
+		}), nil)
+		must(rival.Lock(ctx, "running", synod.Wait(0)))
+	})
+
+	t.Run("a checked leadership outlasts its client until its candidate is closed", func(t *testing.T) {
+		c := client(t)
+		checked, unchecked := c.Candidate("checked"), c.Candidate("unchecked")
+		is(t, checked.IsLeader(ctx), nil)
+		is(t, unchecked.WhileLeading(ctx, func(context.Context, *synod.Hold) error { return nil }), nil)
+		must(c.Put(ctx, "unchecked", nil, synod.WhileLeader(unchecked)))
+		is(t, c.Close(), nil)
+		is(t, checked.IsLeader(ctx), synod.ErrNotLeader)
+		must(rival.Lead(ctx, "unchecked"))
+		isBusy(t, second(rival.Lead(ctx, "checked", brief)))
+		is(t, checked.Close(), nil)
+		must(rival.Lead(ctx, "checked"))
+	})
+
+	t.Run("after a reset on loopback, only the locks without work are freed", func(t *testing.T) {
+		c := client(t)
+		set, ended := must(c.LockAll(ctx, []string{"reset/a", "reset/b"})), must(c.Lock(ctx, "reset/c"))
+		synod.CutConnection(c)
+		<-ended.Context().Done()
+		is(t, ended.Release(), synod.ErrLockLost)
+		must(rival.Lock(ctx, "reset/c"))
+		isBusy(t, second(rival.Lock(ctx, "reset/a", synod.Wait(1500*time.Millisecond)))) // three times the grace
+		isBusy(t, second(rival.Lock(ctx, "reset/b", brief)))
+		is(t, set.Release(), synod.ErrLockLost)
+		must(rival.LockAll(ctx, []string{"reset/a", "reset/b"}))
+	})
+
 	t.Run("closing a candidate signals a block, and waits for it", func(t *testing.T) {
 		candidate := client(t).Candidate("closing")
 		var closed <-chan error

@@ -29,16 +29,13 @@ func testCaches(t *testing.T, sidecar *synodtest.Sidecar) {
 		equal(t, size, 3)
 	})
 
-	t.Run("a start in the future fails Batches, and is a warning for Changes", func(t *testing.T) {
-		log := &logLines{}
-		c, start := sidecar.Client(t, log.option()), must(direct.Put(ctx, "future", nil))+1_000_000
-		for _, err := range c.Batches(ctx, "future", start) {
+	t.Run("a start in the future fails Batches and Changes", func(t *testing.T) {
+		start := must(direct.Put(ctx, "future", nil)) + 1_000_000
+		for _, err := range direct.Batches(ctx, "future", start) {
 			hasReason(t, err, "REVISION_FUTURE", "would be skipped")
 		}
-		brief, cancel := context.WithCancel(ctx)
-		go func() { log.await("would be skipped"); cancel() }()
-		for _, err := range c.Changes(brief, "future", start) {
-			is(t, err, context.Canceled)
+		for _, err := range direct.Changes(ctx, "future", start) {
+			hasReason(t, err, "REVISION_FUTURE", "would be skipped")
 		}
 	})
 

@@ -60,6 +60,9 @@ func (k *Candidate) campaign(options []HoldOption) {
 			logged = refusal.Reason
 			k.client.log().Warn("synod: the campaign failed, and will be repeated", "election", k.name, "error", err)
 		}
+		if err == nil {
+			h.session.locked(func() { h.ofCandidate = true })
+		}
 		k.mu.Lock()
 		k.hold, k.failure = h, err
 		close(k.changed)
@@ -81,9 +84,6 @@ func (k *Candidate) lead(h *Hold) {
 	select {
 	case <-h.ctx.Done():
 	case <-k.life.Done():
-	}
-	if errors.Is(context.Cause(h.ctx), ErrLockLost) {
-		pause(k.life, min(k.client.ttl/10, time.Second)) // for work outside a block, whose end is unknown
 	}
 	h.resign()
 	<-h.dropped
@@ -126,7 +126,15 @@ func (s *session) mayBelongTo(k *Candidate, leader *pb.Leader) bool {
 
 // Hold returns the current leadership, for its token and its context. It never waits. Without one, the error
 // is [ErrNotLeader], and also wraps the error of the last campaign if that failed. To fence a write, use [WhileLeader].
-func (k *Candidate) Hold() (*Hold, error) {
+//
+// The client cannot know when work under this hold ends. So after its context has ended, the next leader waits for
+// [Hold.Release] or [Candidate.Close], or else for one [TTL].
+func (k *Candidate) Hold() (*Hold, error) { return k.current(expose) }
+
+func expose(h *Hold) bool { return h.noteCheck(true) }
+
+// current returns the leadership if it passes a check.
+func (k *Candidate) current(isHeld func(*Hold) bool) (*Hold, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	switch outage := k.client.outage.Load(); {
@@ -134,7 +142,7 @@ func (k *Candidate) Hold() (*Hold, error) {
 		return nil, fmt.Errorf("%w; its last campaign failed: %w", ErrNotLeader, k.failure)
 	case outage != nil:
 		return nil, fmt.Errorf("%w; its client has no session: %w", ErrNotLeader, outage)
-	case k.hold == nil || k.life.Err() != nil || !k.hold.Held():
+	case k.hold == nil || k.life.Err() != nil || !isHeld(k.hold):
 		return nil, ErrNotLeader
 	}
 	return k.hold, nil
@@ -143,28 +151,36 @@ func (k *Candidate) Hold() (*Hold, error) {
 // IsLeader returns nil while the candidate leads, and otherwise the error of [Candidate.Hold]. A new candidate
 // first waits until it knows who leads, so that a job at the start of the program is not skipped. The context
 // and the [Timeout] of the client limit that wait.
+//
+// The client cannot know when the work after this check ends. So unless [Candidate.Close] is called, the leadership
+// passes to another candidate no earlier than one [TTL] after the last nil. Run longer work with [Candidate.IfLeader].
 func (k *Candidate) IsLeader(ctx context.Context) error {
-	_, err := k.decidedHold(ctx)
+	_, err := k.decidedHold(ctx, func(h *Hold) bool { return h.noteCheck(false) })
 	return err
 }
 
-func (k *Candidate) decidedHold(ctx context.Context) (*Hold, error) {
+func (k *Candidate) decidedHold(ctx context.Context, isHeld func(*Hold) bool) (*Hold, error) {
 	k.rivalCheck.Do(func() { go k.checkForRival() })
 	select {
 	case <-k.undecided.Done():
 	case <-ctx.Done():
 	}
-	return k.Hold()
+	return k.current(isHeld)
 }
 
 // WaitUntilElected returns the leadership as soon as the candidate has it. It fails if the context ends, the
-// candidate is closed, or its next campaign fails as [Client.Lead] does.
+// candidate is closed, or its next campaign fails as [Client.Lead] does. The leadership is handed over as that of
+// [Candidate.Hold] is.
 func (k *Candidate) WaitUntilElected(ctx context.Context) (*Hold, error) {
+	return k.elected(ctx, expose)
+}
+
+func (k *Candidate) elected(ctx context.Context, isHeld func(*Hold) bool) (*Hold, error) {
 	for hasWaited := false; ; hasWaited = true {
 		k.mu.Lock()
 		changed, failure := k.changed, k.failure
 		k.mu.Unlock()
-		if h, err := k.Hold(); err == nil {
+		if h, err := k.current(isHeld); err == nil {
 			return h, nil
 		}
 		if hasWaited && failure != nil {
@@ -181,13 +197,13 @@ func (k *Candidate) WaitUntilElected(ctx context.Context) (*Hold, error) {
 }
 
 // IfLeader runs a job if [Candidate.IsLeader] returns nil, and otherwise returns its error. The end of the
-// leadership cancels the context of the job, and the next leader waits for its return, for at most one [TTL].
+// leadership cancels the context of the job, and the next leader waits for its return.
 // A resignation adds no error of its own, so a job that stops early should return the error of its context.
 func (k *Candidate) IfLeader(ctx context.Context, job func(context.Context, *Hold) error) error {
 	if job == nil {
 		return noFunction("IfLeader")
 	}
-	h, err := k.decidedHold(ctx)
+	h, err := k.decidedHold(ctx, (*Hold).Held)
 	if err != nil {
 		return err
 	}
@@ -200,7 +216,7 @@ func (k *Candidate) WhileLeading(ctx context.Context, work func(context.Context,
 	if work == nil {
 		return noFunction("WhileLeading")
 	}
-	h, err := k.WaitUntilElected(ctx)
+	h, err := k.elected(ctx, (*Hold).Held)
 	if err != nil {
 		return err
 	}
@@ -216,14 +232,18 @@ func (k *Candidate) WhileLeading(ctx context.Context, work func(context.Context,
 	return err
 }
 
-// Close cancels the work of the leadership, waits for it as [Client.Close] does, and leaves the election.
+// Close cancels the work of the leadership, and leaves the election when its blocks have returned. It waits for that
+// as [Client.Close] does. Work outside a block must have ended before this call.
 func (k *Candidate) Close() error {
 	k.stop(closedPart("candidate"))
 	k.mu.Lock()
 	h := k.hold
 	k.mu.Unlock()
-	if h == nil || h.resign() || !isInBlock() {
-		<-k.done
+	if h != nil {
+		if h.forgetChecks(); !h.resign() && (isInBlock() || !h.awaitDrop(time.Now().Add(k.client.ttl))) {
+			return nil
+		}
 	}
+	<-k.done
 	return nil
 }

@@ -29,14 +29,9 @@ type Batch struct {
 // as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer has the next changes, or was
 // created again. If fromRevision is later than the next revision of the cluster, the reason is REVISION_FUTURE.
 func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Batch, error] {
-	return c.batches(ctx, prefix, fromRevision, false)
-}
-
-func (c *Client) batches(ctx context.Context, prefix string, fromRevision int64, allowsFuture bool) iter.Seq2[Batch, error] {
 	return func(yield func(Batch, error) bool) {
 		w, position, cluster := &watcher{client: c, name: prefix}, fromRevision, ""
 		var gap error
-		hasWarned := false
 		apply := func(message *pb.WatchValuesResponse) bool {
 			id := message.GetCreated().GetClusterId() // empty in later messages, and from older sidecars
 			if cluster = cmp.Or(cluster, id); id != "" && id != cluster {
@@ -44,15 +39,11 @@ func (c *Client) batches(ctx context.Context, prefix string, fromRevision int64,
 					Message: "the cluster was created again, and has another history; read the current values, and continue from there"}
 				return false
 			}
-			if message.GetCreated() != nil && message.Revision < position-1 && !hasWarned {
-				text := fmt.Sprintf("the changes start at revision %d, but the cluster is only at %d, so those in between would be skipped; if the cluster was created again, read the current values, and continue from there",
-					position, message.Revision)
-				if !allowsFuture {
-					gap = &Error{Code: codes.OutOfRange, Reason: "REVISION_FUTURE", Message: text}
-					return false
-				}
-				hasWarned = true
-				c.log().Warn("synod: "+text, "prefix", prefix)
+			if message.GetCreated() != nil && message.Revision < position-1 {
+				gap = &Error{Code: codes.OutOfRange, Reason: "REVISION_FUTURE", Message: fmt.Sprintf(
+					"the changes start at revision %d, but the cluster is only at %d, so those in between would be skipped; if the cluster was created again, read the current values, and continue from there",
+					position, message.Revision)}
+				return false
 			}
 			position = max(position, message.Revision+1)
 			for _, batch := range batchesOf(message.GetChanges().GetEvents()) {
@@ -79,11 +70,10 @@ func (c *Client) batches(ctx context.Context, prefix string, fromRevision int64,
 	}
 }
 
-// Changes is like [Client.Batches], and yields the changes one by one. For a start in the future, it only
-// logs a warning.
+// Changes is like [Client.Batches], and yields the changes one by one.
 func (c *Client) Changes(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Change, error] {
 	return func(yield func(Change, error) bool) {
-		for batch, err := range c.batches(ctx, prefix, fromRevision, true) {
+		for batch, err := range c.Batches(ctx, prefix, fromRevision) {
 			if err != nil {
 				yield(Change{}, err)
 			}

@@ -162,20 +162,20 @@ func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) 
 	case <-ctx.Done():
 	}
 	var end *Error
-	isKey, isEnded := request.GetKey() != "", errors.As(context.Cause(h.ctx), &end) && isClosed(h.gone)
-	wasChanged := isKey && isEnded && end.isChange()
+	isEnded := errors.As(context.Cause(h.ctx), &end) && isClosed(h.gone)
+	wasChanged := h.isKey && isEnded && end.isChange()
 	if err = cmp.Or(ctx.Err(), context.Cause(h.ctx)); err == nil || wasChanged && isClosed(h.granted) {
 		return h, nil
 	}
 	s.locked(func() { s.drop(h) })
-	if request.GetGroup() != nil {
+	if h.isPlace {
 		h.awaitEnd(h.session.client.ttl) // others may see the replica before its grant arrives here
 	}
 	if isLate(context.Cause(ctx)) && !s.isSilent() {
 		err = &Error{Code: codes.Unavailable, Reason: "NO_LEADER", cause: errLate,
 			Message: "the sidecar answers, but its cluster has not decided in time; check that it has a quorum, and try again"}
 	}
-	if wasChanged || isKey && !isEnded {
+	if wasChanged || h.isKey && !isEnded {
 		err = s.client.failure(ctx, err).withMaybeApplied(true)
 	}
 	return nil, err

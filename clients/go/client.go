@@ -11,7 +11,6 @@ import (
 	"context"
 	"log/slog"
 	"os"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -40,11 +39,11 @@ type Client struct {
 	takesRuns context.Context // ends when Close begins, or with life
 	endRuns   context.CancelCauseFunc
 	replicas  sync.Map // a *participation for the name of each group
+	changing  sync.Map // has the goroutines that are in a call of Update or Transact
 	locators  sync.Map // a *locator for each group in which it has located a key
 
 	mu       sync.Mutex
 	sessions map[*session]struct{} // also those that have ended, until they are closed
-	running  sync.WaitGroup        // counts the sessions
 	joins    []join                // its latest replicas
 }
 
@@ -55,7 +54,8 @@ type Option func(*Client)
 // Of a list with commas, the client uses the first.
 func Endpoint(address string) Option { return func(c *Client) { c.endpoint = address } }
 
-// Namespace sets the namespace of all names. The default is $SYNOD_NAMESPACE, or "default".
+// Namespace sets the namespace of all names. The default is $SYNOD_NAMESPACE, or "default" if that is not set. An
+// empty name is an error.
 func Namespace(name string) Option { return func(c *Client) { c.namespace = name } }
 
 // TokenFile sets the file with the token, which is read for each call. The default is $SYNOD_TOKEN_FILE.
@@ -77,9 +77,13 @@ func Logger(logger *slog.Logger) Option { return func(c *Client) { c.logger = lo
 // New returns a client without waiting for the sidecar. An invalid option is the error of its first call.
 func New(options ...Option) *Client {
 	host, _ := os.Hostname()
+	namespace, isSet := os.LookupEnv("SYNOD_NAMESPACE")
+	if !isSet {
+		namespace = "default"
+	}
 	c := &Client{
 		endpoint:  cmp.Or(os.Getenv("SYNOD_ENDPOINT"), "127.0.0.1:7400"),
-		namespace: os.Getenv("SYNOD_NAMESPACE"),
+		namespace: namespace,
 		tokenFile: os.Getenv("SYNOD_TOKEN_FILE"),
 		identity:  cmp.Or(os.Getenv("POD_NAME"), host),
 		ttl:       10 * time.Second,
@@ -89,6 +93,9 @@ func New(options ...Option) *Client {
 		sessions:  map[*session]struct{}{},
 	}
 	mistake := applyOptions(options, c, "an option of New")
+	if mistake == nil && c.namespace == "" {
+		mistake = invalid("the namespace is empty; give Namespace or SYNOD_NAMESPACE a name, or leave both out to use default")
+	}
 	c.endpoint, _, _ = strings.Cut(c.endpoint, ",")
 	c.life, c.stop = context.WithCancelCause(context.Background())
 	c.takesRuns, c.endRuns = context.WithCancelCause(c.life)
@@ -101,44 +108,6 @@ func New(options ...Option) *Client {
 		c.stop(err)
 	}
 	return c
-}
-
-// Close ends all calls, and cancels the contexts of all holds. It then waits, for at most one [TTL], until the
-// functions of jobs and those in [Client.WithLock], [Candidate.IfLeader] and [Candidate.WhileLeading] have
-// returned, and frees the locks for others. It does not wait for work under [Client.Lock] or [Client.Lead], so
-// stop that first. Before all that, runs of jobs get their [FinishWithin], and replicas leave as in [Group.Run].
-// The client still works during that time.
-//
-// In the goroutine of such a function, Close returns at once, and the rest happens in the background.
-func (c *Client) Close() error {
-	waits := slices.DeleteFunc([]func(){c.finishRuns(), c.finishReplicas()}, func(wait func()) bool { return wait == nil })
-	finish := func() {
-		for _, wait := range waits {
-			wait()
-		}
-		c.closeNow()
-	}
-	if len(waits) > 0 && isInBlock() {
-		go finish()
-	} else {
-		finish()
-	}
-	return nil
-}
-
-func (c *Client) closeNow() {
-	hasBlocks := false
-	c.mu.Lock()
-	for s := range c.sessions {
-		s.locked(s.shutDown)
-		hasBlocks = hasBlocks || s.idle.Err() == nil
-	}
-	c.stop(ErrClosed)
-	c.mu.Unlock()
-	c.conn.close()
-	if !hasBlocks || !isInBlock() {
-		c.running.Wait()
-	}
 }
 
 func (c *Client) log() *slog.Logger { return cmp.Or(c.logger, slog.Default()) }
@@ -184,7 +153,6 @@ func (c *Client) open(ctx context.Context, token string) (*session, error) {
 		s = newSession(c)
 		c.session.Store(s)
 		c.sessions[s] = struct{}{}
-		c.running.Add(1)
 		go c.serve(s, token)
 	}
 	c.mu.Unlock()
@@ -199,7 +167,7 @@ func (c *Client) open(ctx context.Context, token string) (*session, error) {
 }
 
 func (c *Client) serve(s *session, token string) {
-	defer c.running.Done()
+	defer close(s.done)
 	if c.outage.Load() != nil {
 		pause(c.life, retryDelay) // or each of many waiting calls would open a connection
 	}

@@ -208,10 +208,10 @@ func TestWithASidecar(t *testing.T) {
 		is(t, h.EnsureHeld(), nil)
 	})
 
-	t.Run("closing the client frees its locks", func(t *testing.T) {
+	t.Run("closing the client by force frees its locks", func(t *testing.T) {
 		c := client(t)
 		h := must(c.Lock(ctx, "closed"))
-		is(t, c.Close(), nil)
+		is(t, c.ForceClose(), nil)
 		is(t, h.EnsureHeld(), synod.ErrLockLost)
 		is(t, second(c.Lock(ctx, "closed")), synod.ErrClosed)
 		must(client(t).Lock(ctx, "closed", synod.Wait(0)))

@@ -17,7 +17,7 @@ type Fence struct {
 }
 
 // A Condition must be true when a write is executed. Otherwise nothing is changed. A condition that is nil, or is
-// made of a nil or zero value, is an error of the call.
+// made of a nil or zero value, is an error of the call. So is a list of conditions that is empty but not nil.
 type Condition func(*conditions)
 
 type conditions struct {
@@ -73,7 +73,7 @@ func WhileLeader(k *Candidate) Condition {
 		return refused(invalid("WhileLeader got no candidate; pass the result of Client.Candidate"))
 	}
 	return func(c *conditions) {
-		h, err := k.Hold()
+		h, err := k.current((*Hold).Held)
 		if err != nil {
 			c.refuse(&Error{Code: codes.FailedPrecondition, Reason: "NOT_LEADER", cause: err,
 				Message: "this candidate does not lead " + k.name + ", so nothing was written; wait until it is elected"})
@@ -100,17 +100,17 @@ func isEmptyList[T any](list []T) bool { return list != nil && len(list) == 0 }
 
 // gather evaluates the conditions of a call, once for all its attempts. The writes of the returned context belong
 // to the holds that fence them.
-func (c *Client) gather(ctx context.Context, all []Condition) (_ context.Context, gathered conditions) {
+func gather(ctx context.Context, all []Condition) (_ context.Context, gathered conditions) {
 	if isEmptyList(all) {
-		c.warnOnce("synod: the list of conditions is empty, so nothing guards the write; pass nil if that is intended")
+		gathered.refuse(invalid("the list of conditions is empty, so nothing guards the write; pass nil if that is intended"))
 	}
 	gathered.refuse(applyOptions(all, &gathered, "a condition"))
 	return withWritesOf(ctx, gathered.holds...), gathered
 }
 
 // onlyFences is like gather, and refuses a condition that the call would ignore.
-func (c *Client) onlyFences(ctx context.Context, all []Condition) (context.Context, conditions) {
-	ctx, only := c.gather(ctx, all)
+func onlyFences(ctx context.Context, all []Condition) (context.Context, conditions) {
+	ctx, only := gather(ctx, all)
 	if only.revision != nil {
 		only.refuse(invalid("IfRevision is only for Put and Delete; in a transaction, use RevisionIs"))
 	}

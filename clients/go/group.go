@@ -76,9 +76,9 @@ func (c *Client) Group(name string, options ...GroupOption) *Group {
 // and in another replica if it keeps failing. Its error or panic is logged.
 //
 // When the context ends or the client is closed, the replica leaves: each shard moves to another replica when its
-// work has returned. After [ShardsFinishWithin], the remaining shards are lost, and Run waits for their work for at
-// most one TTL. It then returns nil. It returns an error if the first join is invalid or not allowed, or if the
-// sidecar is too old.
+// work has returned. After [ShardsFinishWithin], the holds of the remaining shards end too, and Run waits for their
+// work for at most one TTL. It then returns nil, but no shard moves while its work runs. Run returns an error if the
+// first join is invalid or not allowed, or if the sidecar is too old.
 func (g *Group) Run(ctx context.Context, work func(context.Context, *Shard) error) error {
 	if g.shards == 0 || work == nil {
 		return invalid("the group %s has no shards or no work; set Shards and pass a function, or call Join", g.name)

@@ -204,14 +204,14 @@ var groupTests = map[string]func(*testing.T, *fleet){
 		f.await(map[string]int{"b": 4})
 	},
 
-	"work that ignores its context delays a leave only for a while": func(t *testing.T, f *fleet) {
-		stuck := make(chan *synod.Shard, 1)
+	"work that ignores its context keeps its shard after its replica has left": func(t *testing.T, f *fleet) {
+		stuck, finish := make(chan *synod.Shard, 1), make(chan struct{})
 		ctx, cancel := context.WithCancel(t.Context())
 		group := f.client("a", synod.TTL(3*time.Second)).Group(f.name, synod.Shards(1))
 		result := inGoroutine(func() error {
 			return group.Run(ctx, func(_ context.Context, s *synod.Shard) error {
 				stuck <- s
-				<-t.Context().Done()
+				<-finish
 				return nil
 			})
 		})
@@ -220,6 +220,9 @@ var groupTests = map[string]func(*testing.T, *fleet){
 		cancel()
 		is(t, <-result, nil)
 		is(t, s.EnsureHeld(), synod.ErrLockLost)
+		must(f.client("checker").Put(t.Context(), f.name, nil, synod.WhileHeld(s.Hold)))
+		equal(t, f.starts.Load(), 0)
+		close(finish)
 		f.await(map[string]int{"b": 1})
 	},
 
@@ -300,7 +303,7 @@ var groupTests = map[string]func(*testing.T, *fleet){
 
 func holdAllShards(t *testing.T, f *fleet) {
 	const ttl = 10 * time.Second
-	var overdue atomic.Pointer[time.Time] // from then on, a replica that leaves gives up its remaining shards
+	var overdue atomic.Pointer[time.Time] // from then on, the remaining shards of a replica that leaves are lost
 	all := f.start("a", 1024, func(ctx context.Context, _ *synod.Shard) error {
 		<-ctx.Done()
 		isOverdue := overdue.Load() != nil && time.Now().After(*overdue.Load())

@@ -28,6 +28,8 @@ type Hold struct {
 	name    string
 	isJob   bool
 	isShard bool
+	isKey   bool
+	isPlace bool // in a group
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	granted chan struct{} // closed when it is handed out
@@ -44,11 +46,17 @@ type Hold struct {
 	outcome   pb.JobOutcome // what the drop of a job or a shard says, like the next two
 	failure   string
 	cancelled bool
+	finished  bool // see [Run.MarkFinished]
 	handedOut bool
 	move      error // why the work of a shard must end, although its hold is valid
 	blocks    map[*block]struct{}
-	unwanted  bool        // it is dropped when its last block ends
-	overdue   *time.Timer // drops it one TTL after its signal
+	unwanted  bool        // it is dropped when its work ends
+	overdue   *time.Timer // reports its work as stuck
+
+	// These need the mutex too, and are about work outside a block.
+	ofCandidate bool      // no release is expected
+	exposed     bool      // the program has this hold, whose context counts as a check until it ends
+	checked     time.Time // when the program was last told that it leads; zero after it has ended that work
 }
 
 func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hold {
@@ -58,7 +66,7 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 		h.kind = pb.ClaimKind_CLAIM_KIND_ELECTION
 	}
 	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
-	h.isShard = request.GetShardOf() != ""
+	h.isShard, h.isKey, h.isPlace = request.GetShardOf() != "", request.GetKey() != "", request.GetGroup() != nil
 	h.finishWithin = request.GetJob().GetFinishWithin().AsDuration()
 	h.registration, _ = ctx.Value(registrationKey{}).(*Registration)
 	h.ctx, h.cancel = context.WithCancelCause(withWritesOf(context.WithoutCancel(ctx), h))
@@ -102,38 +110,59 @@ func (h *Hold) GuaranteedFor() (left time.Duration) {
 	return left
 }
 
-// Release cancels the context of the hold, and frees it for others. Call it also after a loss, when the work has
-// stopped: until then, the client keeps others out if it can, for at most one [TTL]. The leadership of a
-// [Candidate] is freed when its running functions have returned.
+// Release cancels the context of the hold, and frees it for others. Call it also after a loss or [Client.Close], when
+// the work has stopped: until then, the client keeps others out if it can. If blocks run under the hold, it is freed
+// when they have returned.
 //
 // It returns [ErrLockLost] if the hold was lost before, and otherwise nil, also when it is called again. If the
 // cluster does not confirm the release within seconds, the sidecar completes it later.
 //
-// For a [Shard] it does nothing and returns nil. A shard is released when its work returns, because the sidecar
-// needs the outcome.
+// For a [Run] or a [Shard] it does nothing and returns nil. Those are released when their work returns, because the
+// sidecar needs the outcome.
 func (h *Hold) Release() error {
-	if h.isShard {
+	if h.isJob || h.isShard {
 		return nil
 	}
-	if s := h.session; h.kind == pb.ClaimKind_CLAIM_KIND_LOCK {
-		s.locked(func() { s.check(); s.drop(h) })
-	} else {
-		h.resign()
-	}
-	if cause := context.Cause(h.ctx); cause != ErrReleased {
-		return cause
-	}
-	if h.isDropped() {
-		h.awaitConfirmation()
-	}
-	return nil
+	return h.release()
 }
 
-// resign gives the hold up when its blocks have ended, and reports whether that has happened already.
+func (h *Hold) release() error {
+	h.forgetChecks()
+	h.resign()
+	cause := context.Cause(h.ctx)
+	if h.isDropped() && (cause == ErrReleased || h.isJob) { // the outcome of a lost run must be stored too
+		h.awaitConfirmation()
+	}
+	if cause == ErrReleased {
+		return nil
+	}
+	return cause
+}
+
+// resign gives the hold up when its work has ended, and reports whether that has happened already.
 func (h *Hold) resign() bool {
 	s := h.session
-	s.locked(func() { s.check(); s.dropAfterBlocks(h) })
+	s.locked(func() { s.check(); s.dropAfterWork(h) })
 	return h.isDropped()
+}
+
+// noteCheck reports whether a leadership is held. If so, work may now run under it outside a block.
+func (h *Hold) noteCheck(exposes bool) (isHeld bool) {
+	h.session.locked(func() {
+		if h.session.check(); h.ctx.Err() == nil {
+			isHeld, h.checked, h.exposed = true, time.Now(), h.exposed || exposes
+		}
+	})
+	return isHeld
+}
+
+// forgetChecks takes the word of the program that its work outside a block has ended.
+func (h *Hold) forgetChecks() {
+	h.session.locked(func() {
+		h.session.check()
+		h.signal(ErrReleased)
+		h.checked = time.Time{}
+	})
 }
 
 func (h *Hold) awaitConfirmation() {
@@ -141,6 +170,15 @@ func (h *Hold) awaitConfirmation() {
 	var guaranteed time.Duration
 	s.locked(func() { guaranteed = s.guaranteedFor() })
 	h.awaitEnd(min(guaranteed, s.client.callLimit(), patience))
+}
+
+// awaitDrop reports whether the work of the hold has ended in time.
+func (h *Hold) awaitDrop(limit time.Time) bool {
+	select {
+	case <-h.dropped:
+	case <-time.After(time.Until(limit)):
+	}
+	return h.isDropped()
 }
 
 // awaitEnd waits until the sidecar has ended the hold, its session is over, or the limit has passed.
@@ -154,6 +192,9 @@ func (h *Hold) awaitEnd(limit time.Duration) {
 
 // signal cancels all contexts of the hold before it returns. The first cause stays. It needs the mutex.
 func (h *Hold) signal(cause error) {
+	if h.exposed && h.ctx.Err() == nil {
+		h.checked = time.Now()
+	}
 	h.cancel(cause)
 	for b := range h.blocks {
 		b.cancel(cause)
@@ -168,6 +209,14 @@ func isClosed(event <-chan struct{}) bool {
 		return true
 	default:
 		return false
+	}
+}
+
+// notify fills a channel that has room for one element.
+func notify(event chan<- struct{}) {
+	select {
+	case event <- struct{}{}:
+	default:
 	}
 }
 

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -36,13 +38,14 @@ func Retries(count int) JobOption {
 	return func(j *pb.JobSpec) { j.Retries = clamped(count) }
 }
 
-// TimeLimit sets how long a run may take, at least 1 s. After that, its context ends, and it has failed.
+// TimeLimit sets how long a run may take, at least 1 s. After that, its context ends, and it has failed. It
+// keeps its lock until its work returns.
 func TimeLimit(d time.Duration) JobOption {
 	return func(j *pb.JobSpec) { j.TimeLimit = durationpb.New(d) }
 }
 
 // FinishWithin sets how long a run may continue when the context of its job ends or the client is closed. Only
-// then does the context of its work end. The default is 0.
+// then does the context of its work end. The default is $SYNOD_FINISH_SECONDS, or 25 s. With 0, it ends at once.
 func FinishWithin(d time.Duration) JobOption {
 	return func(j *pb.JobSpec) { j.FinishWithin = durationpb.New(max(d, 0)) }
 }
@@ -59,12 +62,16 @@ func (r *Run) Attempt() int { return int(r.grant.Attempt) }
 // Triggered reports whether somebody has triggered this run, for the present or for a past time.
 func (r *Run) Triggered() bool { return r.grant.Triggered }
 
+// MarkFinished says that the work is complete. If it then returns nil, the run has succeeded, even if its context has
+// ended meanwhile.
+func (r *Run) MarkFinished() { r.session.locked(func() { r.finished = true }) }
+
 // RunJob calls work for each run that this client gets. Call it in every replica: each planned time starts at
 // most once. The schedule has the five fields of a CronJob, or is a word such as "@daily" or "@every 5m".
 //
 // Work is a block, as in [Client.WithLock]. Its run has succeeded if it returns nil, and failed if it returns an
-// error or panics. If that happens after its context has ended, the run is lost. An error is logged, and the job
-// continues.
+// error or panics. If it ends in any way after its context has ended, the run is lost, unless it has called
+// [Run.MarkFinished] and returns nil. An error is logged, and the job continues.
 //
 // RunJob returns nil when the context ends or the client is closed. It returns an error if the job is invalid or
 // not allowed, or if the sidecar is too old.
@@ -82,6 +89,13 @@ func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(co
 		h, err := c.hold(waiting, request, nil)
 		if err == nil {
 			logged = ""
+			if earlier := c.giveWay(h); earlier != nil {
+				select {
+				case <-earlier.dropped:
+				case <-waiting.Done():
+				}
+				continue
+			}
 			if err := h.perform(ctx, work); err != nil && h.failed() {
 				c.log().Error("synod: a run of a job failed", "job", name, "error", err)
 			}
@@ -104,8 +118,8 @@ func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(co
 }
 
 // RunDue is for programs that have their own scheduler. If this client gets a run within 2 s, it calls work as
-// [Client.RunJob] does, and returns true with the error that [Client.WithLock] would return. It returns false
-// and nil if no run is due, or another client has it.
+// [Client.RunJob] does, and returns true with the error that [Client.WithLock] would return. A lost run always has
+// an error. It returns false and nil if no run is due, another client has it, or an earlier one still works.
 func (c *Client) RunDue(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) (bool, error) {
 	request, err := jobRequest(name, schedule, work, options)
@@ -115,13 +129,41 @@ func (c *Client) RunDue(ctx context.Context, name, schedule string, work func(co
 	waiting, cancel := c.untilClose(ctx)
 	defer cancel()
 	h, err := c.hold(waiting, request, []HoldOption{Wait(dueWait)})
-	if errors.Is(err, errNotDue) {
+	if errors.Is(err, errNotDue) || err == nil && c.giveWay(h) != nil {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
 	return true, h.perform(ctx, work)
+}
+
+// giveWay leaves a granted run to others if the work of an earlier run of its job still runs in this client, as it
+// can after a forced stop. It returns that run, or nil.
+func (c *Client) giveWay(h *Hold) *Hold {
+	for _, other := range c.runs() {
+		if other != h && other.name == h.name {
+			_ = h.release() // no work has started, so a loss does not matter
+			return other
+		}
+	}
+	return nil
+}
+
+// runs returns the runs whose work has not ended.
+func (c *Client) runs() (runs []*Hold) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for s := range c.sessions {
+		s.locked(func() {
+			for _, h := range s.holds {
+				if h.isJob && h.mayHaveWork() {
+					runs = append(runs, h)
+				}
+			}
+		})
+	}
+	return runs
 }
 
 // untilClose returns a context that also ends when Close begins.
@@ -138,18 +180,7 @@ func (c *Client) untilClose(ctx context.Context) (context.Context, func()) {
 // finishRuns takes no further run. If a current one may finish, it returns a function that waits for that.
 func (c *Client) finishRuns() (wait func()) {
 	c.endRuns(ErrClosed)
-	var runs []*Hold
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for s := range c.sessions {
-		s.locked(func() {
-			for _, h := range s.holds {
-				if h.isJob && h.handedOut {
-					runs = append(runs, h)
-				}
-			}
-		})
-	}
+	runs := c.runs()
 	if !slices.ContainsFunc(runs, func(h *Hold) bool { return h.finishWithin > 0 }) {
 		return nil
 	}
@@ -158,8 +189,7 @@ func (c *Client) finishRuns() (wait func()) {
 	return func() {
 		for _, h := range runs {
 			select {
-			case <-h.gone:
-			case <-h.session.life.Done():
+			case <-h.ctx.Done():
 			case <-time.After(h.finishWithin - time.Since(began)):
 				h.session.locked(func() { h.session.lose(h, h.loss(closed())) })
 			}
@@ -187,7 +217,21 @@ func jobRequest(name, schedule string, work func(context.Context, *Run) error,
 		return nil, noFunction("the job " + name)
 	}
 	job := &pb.JobSpec{Name: name, Schedule: schedule}
-	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Job{Job: job}}, applyOptions(options, job, "an option of the job")
+	err := applyOptions(options, job, "an option of the job")
+	if err == nil && job.FinishWithin == nil {
+		job.FinishWithin, err = defaultFinishWithin()
+	}
+	return &pb.HoldRequest_Hold{Target: &pb.HoldRequest_Hold_Job{Job: job}}, err
+}
+
+// defaultFinishWithin reads what the webhook has derived from the grace period of the pod.
+func defaultFinishWithin() (*durationpb.Duration, error) {
+	given := cmp.Or(os.Getenv("SYNOD_FINISH_SECONDS"), "25")
+	seconds, err := strconv.ParseUint(given, 10, 31)
+	if err != nil {
+		return nil, invalid("SYNOD_FINISH_SECONDS is %q; allowed: a whole number of seconds, such as 25", given)
+	}
+	return &durationpb.Duration{Seconds: int64(seconds)}, nil
 }
 
 // perform runs work as a block, and waits until the sidecar has stored its outcome.
@@ -203,17 +247,22 @@ func (h *Hold) perform(ctx context.Context, work func(context.Context, *Run) err
 				failure = "the work has panicked, or ended its goroutine"
 				h.session.client.log().Error("synod: "+failure+", which ends the job", "job", h.name)
 			}
-			isHeld := h.Held()
+			isHeld, isComplete := h.Held(), false
+			signal := cmp.Or(context.Cause(ctx), context.Cause(h.ctx))
 			h.session.locked(func() {
-				switch {
-				case hasReturned && err == nil:
+				switch isComplete = signal == nil || h.finished; {
+				case hasReturned && err == nil && isComplete:
 					h.outcome = pb.JobOutcome_JOB_OUTCOME_SUCCEEDED
-				case isHeld && ctx.Err() == nil:
+				case signal == nil:
 					h.outcome, h.failure = pb.JobOutcome_JOB_OUTCOME_FAILED, strings.ToValidUTF8(failure, "?")
 				case isHeld:
 					h.cancelled = errors.Is(ctx.Err(), context.Canceled)
 				}
 			})
+			if hasReturned && err == nil && !isComplete {
+				err = signal
+				h.session.client.log().Warn("synod: a run has returned after its signal, so it has not succeeded; if its work is complete, call MarkFinished", "job", h.name)
+			}
 		}()
 		err = work(ctx, &Run{h})
 		hasReturned = true

@@ -10,7 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	synod "synod.dev/synod.git/clients/go"
@@ -21,36 +24,54 @@ import (
 // script is a sidecar that answers only open and ping by itself.
 type script struct {
 	pb.UnimplementedHoldServiceServer
+	pb.UnimplementedSessionServiceServer
 	t        *testing.T
 	hasJobs  bool // and groups
 	requests chan *pb.HoldRequest
 	pings    atomic.Int64
 	mu       sync.Mutex
 	stream   pb.HoldService_HoldServer
+
+	stuck   chan *pb.ReportStuckWorkRequest
+	resumes chan *pb.HoldRequest_Open
+	kept    atomic.Pointer[[]int64] // by the last ping of a resumed stream
+	expired atomic.Bool
+	closed  chan int64 // the keys of the sessions that were closed
 }
 
 func startScript(t *testing.T, hasJobs bool, options ...synod.Option) (*script, *synod.Client) {
 	t.Parallel()
 	s, server := &script{t: t, hasJobs: hasJobs, requests: make(chan *pb.HoldRequest, 16)}, grpc.NewServer()
+	s.stuck, s.resumes = make(chan *pb.ReportStuckWorkRequest, 16), make(chan *pb.HoldRequest_Open, 16)
+	s.closed = make(chan int64, 16)
 	pb.RegisterHoldServiceServer(server, s)
+	pb.RegisterSessionServiceServer(server, s)
 	listener := must(net.Listen("tcp", "127.0.0.1:0"))
 	go server.Serve(listener)
 	c := synod.New(append([]synod.Option{synod.Endpoint(listener.Addr().String()), synod.TTL(time.Hour),
-		synod.Logger(slog.New(slog.DiscardHandler))}, options...)...)
-	t.Cleanup(func() { server.Stop(); _ = c.Close() })
+		synod.Namespace("default"), synod.Logger(slog.New(slog.DiscardHandler))}, options...)...)
+	t.Cleanup(func() { server.Stop(); _ = c.ForceClose() })
 	return s, c
 }
 
+const scriptKey, scriptSecret = 42, "secret"
+
 func (s *script) Hold(stream pb.HoldService_HoldServer) error {
-	s.mu.Lock()
-	s.stream = stream
-	s.mu.Unlock()
 	for {
 		switch request, err := stream.Recv(); {
-		case err != nil || request.GetClose() != nil:
+		case err != nil:
 			return err
+		case request.GetClose() != nil:
+			s.closed <- scriptKey
+			return nil
+		case request.GetOpen().GetResume() != nil:
+			return s.resume(stream, request.GetOpen())
 		case request.GetOpen() != nil:
-			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{Jobs: s.hasJobs, Groups: s.hasJobs}}})
+			s.mu.Lock()
+			s.stream = stream
+			s.mu.Unlock()
+			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{
+				Jobs: s.hasJobs, Groups: s.hasJobs, LockSets: true, SessionId: scriptKey, Secret: []byte(scriptSecret)}}})
 		case request.GetPing() != nil:
 			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
 			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Pong_{Pong: pong}})
@@ -59,6 +80,32 @@ func (s *script) Hold(stream pb.HoldService_HoldServer) error {
 			s.requests <- request
 		}
 	}
+}
+
+func (s *script) resume(stream pb.HoldService_HoldServer, open *pb.HoldRequest_Open) error {
+	s.resumes <- open
+	if s.expired.Load() {
+		return must(status.New(codes.NotFound, "").WithDetails(&errdetails.ErrorInfo{Reason: "SESSION_EXPIRED"})).Err()
+	}
+	_ = stream.Send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{}}})
+	for {
+		request, err := stream.Recv()
+		if err != nil || s.expired.Load() {
+			return err
+		}
+		s.kept.Store(&request.GetPing().KeptTokens)
+		_ = stream.Send(&pb.HoldResponse{Message: &pb.HoldResponse_Pong_{Pong: &pb.HoldResponse_Pong{}}})
+	}
+}
+
+func (s *script) ReportStuckWork(_ context.Context, r *pb.ReportStuckWorkRequest) (*pb.ReportStuckWorkResponse, error) {
+	s.stuck <- r
+	return &pb.ReportStuckWorkResponse{}, nil
+}
+
+func (s *script) CloseSession(_ context.Context, r *pb.CloseSessionRequest) (*pb.CloseSessionResponse, error) {
+	s.closed <- r.SessionId
+	return &pb.CloseSessionResponse{}, nil
 }
 
 func (s *script) send(response *pb.HoldResponse) {
@@ -110,7 +157,7 @@ func inGoroutine(call func() error) chan error {
 }
 
 func goJob(ctx context.Context, c *synod.Client, work func(context.Context, *synod.Run) error) chan error {
-	return inGoroutine(func() error { return c.RunJob(ctx, "report", "@daily", work) })
+	return inGoroutine(func() error { return c.RunJob(ctx, "report", "@daily", work, synod.FinishWithin(0)) })
 }
 
 func TestADueRunStartsOnceAndABadScheduleFails(t *testing.T) {
@@ -181,9 +228,10 @@ func TestAGrantThatCrossesACloseIsNotStarted(t *testing.T) {
 func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
 	s, c := startScript(t, true)
 	begun := make(chan struct{})
-	job := goJob(t.Context(), c, func(ctx context.Context, _ *synod.Run) error {
+	job := goJob(t.Context(), c, func(ctx context.Context, r *synod.Run) error {
 		close(begun)
 		<-ctx.Done()
+		r.MarkFinished()
 		return nil
 	})
 	id := s.grant(s.hold(), 1)
@@ -192,6 +240,58 @@ func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
 	s.expectDrop(id, "SUCCEEDED")
 	s.confirmLate(id, closed)
 	is(t, <-job, nil)
+}
+
+func TestARunThatEndsAfterItsSignalIsLostUnlessItHasFinished(t *testing.T) {
+	s, c := startScript(t, true)
+	for _, each := range []struct {
+		marks          bool
+		returned, want error
+		outcome        string
+	}{{false, nil, context.Canceled, "LOST"}, {true, nil, nil, "SUCCEEDED"}, {true, net.ErrClosed, net.ErrClosed, "LOST"}} {
+		ctx, cancel := context.WithCancel(t.Context())
+		due := inGoroutine(func() error {
+			return second(c.RunDue(ctx, "report", "@daily", func(_ context.Context, r *synod.Run) error {
+				defer r.Release()
+				if cancel(); each.marks {
+					r.MarkFinished()
+				}
+				return each.returned
+			}, synod.FinishWithin(0)))
+		})
+		s.confirm(s.grant(s.hold(), 1), each.outcome)
+		is(t, <-due, each.want)
+	}
+}
+
+func TestNoRunStartsBesideTheWorkOfOneThatWasStoppedByForce(t *testing.T) {
+	s, c := startScript(t, true)
+	w := newStubborn()
+	due := inGoroutine(func() error { return second(c.RunDue(t.Context(), "report", "@daily", w.run)) })
+	id := s.grant(s.hold(), 1)
+	<-w.begun
+	s.end(id, "STOPPED", "ABORTED")
+	<-w.signalled
+	next := inGoroutine(func() error { return second(c.RunDue(t.Context(), "report", "@daily", unexpected)) })
+	s.confirm(s.grant(s.hold(), 1), "NOT_STARTED")
+	is(t, <-next, nil)
+	goJob(t.Context(), c, func(context.Context, *synod.Run) error { return nil })
+	s.confirm(s.grant(s.hold(), 1), "NOT_STARTED")
+	close(w.end)
+	is(t, <-due, synod.ErrLockLost)
+	s.confirm(s.grant(s.hold(), 1), "SUCCEEDED")
+}
+
+func TestTheDefaultTimeToFinishComesFromTheEnvironment(t *testing.T) {
+	for given, want := range map[string]time.Duration{"": 25 * time.Second, "0": 0, "595": 595 * time.Second} {
+		t.Setenv("SYNOD_FINISH_SECONDS", given)
+		equal(t, must(synod.FinishWithinOf()), want)
+		equal(t, must(synod.FinishWithinOf(synod.FinishWithin(0))), 0)
+	}
+	for _, given := range []string{"25s", "-1", "1.5", "99999999999"} {
+		t.Setenv("SYNOD_FINISH_SECONDS", given)
+		hasReason(t, second(synod.FinishWithinOf()), "ARGUMENT_INVALID", "SYNOD_FINISH_SECONDS")
+	}
 }
 
 func TestASidecarWithoutJobControlGetsNoRetries(t *testing.T) {

@@ -1,11 +1,8 @@
 package synod
 
 import (
-	"fmt"
-	"reflect"
+	"bytes"
 	"runtime"
-	"strings"
-	"sync"
 )
 
 // applyOptions runs the options of a call. One that is nil is an error, because the program has lost what it meant.
@@ -32,19 +29,9 @@ func holdOf(grant Grant) *Hold {
 	return nil
 }
 
-// warned has an element for each warning and each line of the program that has caused it.
-var warned sync.Map
-
-// warnOnce reports a doubtful argument that earlier releases accept, once for each place in the program.
-func (c *Client) warnOnce(message string) {
-	callers := make([]uintptr, 16)
-	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
-	frame, more := frames.Next()
-	for more && strings.HasPrefix(frame.Function, reflect.TypeFor[Client]().PkgPath()+".") {
-		frame, more = frames.Next()
-	}
-	place := fmt.Sprintf("%s:%d", frame.File, frame.Line)
-	if _, isKnown := warned.LoadOrStore(place+message, nil); !isKnown {
-		c.log().Warn(message, "place", place)
-	}
+// goroutine returns the number of this goroutine. The functions of Update and Transact get no context, so nothing else
+// can tell a call inside them from a call of another goroutine.
+func goroutine() string {
+	var trace [32]byte // begins with "goroutine 17 "
+	return string(bytes.Fields(trace[:runtime.Stack(trace[:], false)])[1])
 }

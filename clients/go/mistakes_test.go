@@ -24,6 +24,13 @@ func returning(data []byte) func(synod.Value) ([]byte, error) {
 	return func(synod.Value) ([]byte, error) { return data, nil }
 }
 
+func TestAnEmptyNamespaceInTheEnvironmentIsAnError(t *testing.T) {
+	t.Setenv("SYNOD_NAMESPACE", "")
+	c := synod.New()
+	defer c.Close()
+	hasReason(t, second(c.Get(t.Context(), "k")), "ARGUMENT_INVALID", "SYNOD_NAMESPACE")
+}
+
 func testMistakes(t *testing.T, sidecar *synodtest.Sidecar) {
 	ctx, data := t.Context(), []byte("data")
 	put := []synod.Operation{synod.OpPut("k", data)}
@@ -37,6 +44,7 @@ func testMistakes(t *testing.T, sidecar *synodtest.Sidecar) {
 				second(c.Commit(ctx, synod.Transaction{Then: put}, conditions...))}
 		}
 		mistakes := withEachWrite(synod.IfRevision(7), synod.IfRevision(0))
+		mistakes = append(mistakes, withEachWrite([]synod.Condition{}...)...)
 		for _, condition := range []synod.Condition{nil, synod.WhileHeld(nil), synod.WhileHeld(&synod.Hold{}),
 			synod.WhileAllHeld(nil), synod.WhileAllHeld(&synod.LockSet{}), synod.WhileAllHeld(&synod.LockSet{Grant: h}),
 			synod.WhileLeader(nil), synod.WhileLeader(&synod.Candidate{}), synod.WhileValid(synod.Fence{}),
@@ -50,6 +58,9 @@ func testMistakes(t *testing.T, sidecar *synodtest.Sidecar) {
 		mistakes = append(mistakes,
 			second(c.Commit(ctx, synod.Transaction{When: make([]synod.Compare, 1), Then: put})),
 			second(c.Commit(ctx, synod.Transaction{Then: put, Otherwise: make([]synod.Operation, 1)})),
+			second(c.Commit(ctx, synod.Transaction{When: []synod.Compare{}, Then: put})),
+			second(c.Commit(ctx, synod.Transaction{Then: put, Otherwise: put})),
+			second(c.Update(ctx, "k", returning(nil))), second(sidecar.Client(t, synod.Namespace("")).Put(ctx, "k", data)),
 			second(c.Update(ctx, "k", nil)), c.WithLock(ctx, "lock", nil), c.WithLocks(ctx, []string{"lock"}, nil),
 			k.IfLeader(ctx, nil), k.WhileLeading(ctx, nil), c.RunJob(ctx, "job", "@daily", nil),
 			second(c.RunDue(ctx, "job", "@daily", nil)), c.RunJob(ctx, "job", "@daily", unexpected, nil),
@@ -68,19 +79,25 @@ func testMistakes(t *testing.T, sidecar *synodtest.Sidecar) {
 		}
 	})
 
-	t.Run("an empty guard that was accepted before warns once for each place", func(t *testing.T) {
-		log := &logLines{}
-		c := sidecar.Client(t, synod.Namespace("warnings"), log.option())
-		for range 2 {
-			must(c.Put(ctx, "k", data, []synod.Condition{}...))
-			must(c.Commit(ctx, synod.Transaction{When: []synod.Compare{}, Then: put}))
-			must(c.Commit(ctx, synod.Transaction{Then: put, Otherwise: put}))
-			must(c.Update(ctx, "k", returning(nil)))
-			must(c.Commit(ctx, synod.Transaction{Then: put}))
+	t.Run("an update that returns nil leaves the value, and one may return an empty value", func(t *testing.T) {
+		c := sidecar.Client(t, synod.Namespace("results"))
+		revision := must(c.Put(ctx, "k", data))
+		hasReason(t, second(c.Update(ctx, "k", returning(nil))), "ARGUMENT_INVALID", "returned nil")
+		equal(t, must(c.Get(ctx, "k")).Revision, revision)
+		must(c.Update(ctx, "k", returning([]byte{})))
+		must(c.Update(ctx, "k", func(old synod.Value) ([]byte, error) { return old.Data, nil }))
+	})
+
+	t.Run("an update or a transaction inside another of the same client is refused", func(t *testing.T) {
+		c, other := sidecar.Client(t, synod.Namespace("nested")), sidecar.Client(t, synod.Namespace("nested"))
+		nest := func() {
+			hasReason(t, second(c.Update(ctx, "inner", returning(data))), "ARGUMENT_INVALID", "inside")
+			hasReason(t, c.Transact(ctx, func(tx *synod.Tx) error { return tx.Put("inner", data) }), "ARGUMENT_INVALID", "inside")
+			must(other.Update(ctx, "other", returning(data)))
 		}
-		if count := log.count("mistakes_test.go:"); count != 4 {
-			t.Fatalf("got %d warnings", count)
-		}
+		must(c.Update(ctx, "outer", func(synod.Value) ([]byte, error) { nest(); return data, nil }))
+		is(t, c.Transact(ctx, func(tx *synod.Tx) error { nest(); return tx.Put("outer", data) }), nil)
+		is(t, second(c.Get(ctx, "inner")), synod.ErrNotFound)
 	})
 
 	t.Run("a buffer that changes after the call does not change what is stored", func(t *testing.T) {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"google.golang.org/grpc/codes"
 
@@ -167,7 +168,7 @@ func (p *participation) previousShards() []int32 {
 	return slices.Sorted(maps.Keys(p.previous))
 }
 
-// leave waits while the sidecar moves the shards, and treats those that remain after their time as lost.
+// leave waits while the sidecar moves the shards, and signals a loss to those that remain after their time.
 func (p *participation) leave(place *Hold) {
 	if place == nil {
 		close(p.handedOver)
@@ -182,8 +183,11 @@ func (p *participation) leave(place *Hold) {
 		h.session.locked(func() { h.session.lose(h, h.loss(why)) })
 	}
 	close(p.handedOver)
+	limit := time.Now().Add(p.client.ttl)
 	for _, h := range remaining {
-		<-h.dropped // at most one TTL after its loss
+		if !h.awaitDrop(limit) {
+			return // its shard stays held, so the place does not end yet
+		}
 	}
 	place.awaitConfirmation()
 }

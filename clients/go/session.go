@@ -16,20 +16,29 @@ import (
 // pongDelayMax is the delay of a pong after which an error blames the sidecar, and not its cluster.
 const pongDelayMax = 400 * time.Millisecond
 
-// session is the state of one stream of Hold. When it ends, all its holds are lost.
+// session is the state of one stream of Hold. When it ends, all its holds are lost, and the session is resumed
+// until their work has ended.
 type session struct {
 	client  *Client
 	conn    *grpc.ClientConn // of the stream
-	stream  pb.HoldService_HoldClient
-	wake    chan struct{} // has an element when the outbox may have one
+	wake    chan struct{}    // has an element when the outbox may have one
 	opened  chan struct{}
 	life    context.Context // ends with the reason why the client has given the stream up
 	stop    context.CancelCauseFunc
 	idle    context.Context // ends when no work runs under its holds, and none can start
 	setIdle context.CancelFunc
+	done    chan struct{} // closed when the client has closed the session, or has given that up
+
+	stopped    context.Context // ends when Close has no more work to wait for
+	setStopped context.CancelFunc
+	workEnded  chan struct{} // has an element when the kept tokens may have changed
+	reporting  sync.Mutex    // reports of stuck work take turns, so that they do not crowd the connection
+
+	// Only run uses these two.
+	secret    []byte
+	witnesses witnesses
 
 	mu      sync.Mutex
-	socket  *socket
 	number  int64
 	key     int64 // secret
 	hasJobs bool
@@ -54,6 +63,8 @@ func newSession(c *Client) *session {
 	s.guarantee, s.renewed, s.keptFor = newGuarantee(c.ttl), make(chan struct{}), map[*Registration]struct{}{}
 	s.life, s.stop = context.WithCancelCause(context.Background())
 	s.idle, s.setIdle = context.WithCancel(context.Background())
+	s.stopped, s.setStopped = context.WithCancel(s.idle)
+	s.done, s.workEnded = make(chan struct{}), make(chan struct{}, 1)
 	s.expiry = time.AfterFunc(unlimited, func() { s.locked(s.check) })
 	return s
 }
@@ -108,10 +119,7 @@ func (s *session) keepFor(r *Registration, keep bool) {
 
 func (s *session) send(request *pb.HoldRequest) {
 	s.outbox = append(s.outbox, request)
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	notify(s.wake)
 }
 
 // claim asks for a hold, unless the session accepts no more.
@@ -150,7 +158,7 @@ func (s *session) ping() {
 		return
 	}
 	silence := time.Duration(len(s.guarantee.pings)) * s.pingInterval()
-	if silence > patience && !s.hasWork() || silence > s.client.ttl+patience {
+	if silence > patience && !s.isInUse() || silence > s.client.ttl+patience {
 		s.end(s.client.silent())
 		return
 	}
@@ -186,6 +194,7 @@ func (s *session) handle(response *pb.HoldResponse) {
 func (s *session) stopWork(h *Hold, why *Error) {
 	if h.isShard {
 		h.signalMove(why)
+		s.expectEnd(h)
 	}
 	if !h.handedOut {
 		h.signal(why)
@@ -206,12 +215,7 @@ func (s *session) pong(pong *pb.HoldResponse_Pong) {
 	}
 }
 
-func (s *session) guaranteedFor() time.Duration {
-	if s.socket != nil && s.socket.closed.Load() {
-		return 0
-	}
-	return s.guarantee.left(now())
-}
+func (s *session) guaranteedFor() time.Duration { return s.guarantee.left(now()) }
 
 func (s *session) handOut(h *Hold) {
 	if h.token != 0 && !h.handedOut && h.ctx.Err() == nil && s.guaranteedFor() > 0 {
@@ -239,27 +243,10 @@ func (s *session) lose(h *Hold, loss *Error) {
 		if h.signal(loss); h.registration != nil {
 			return // a drop would delete the key, so the registration decides when
 		}
-		s.dropAfterTTL(h)
+		s.expectEnd(h)
 		if !s.closing && !h.isShard {
 			go s.client.log().Warn("synod: a hold was lost", "name", h.name, "fencing_token", h.token, "error", loss)
 		}
-	}
-}
-
-// dropAfterTTL limits how long work that ignores its signal keeps others out.
-func (s *session) dropAfterTTL(h *Hold) {
-	if h.overdue == nil {
-		h.overdue = time.AfterFunc(s.client.ttl, func() { s.locked(func() { s.drop(h) }) })
-	}
-}
-
-func (s *session) dropAfterBlocks(h *Hold) {
-	h.signal(ErrReleased)
-	h.unwanted = true
-	if len(h.blocks) == 0 {
-		s.drop(h)
-	} else {
-		s.dropAfterTTL(h)
 	}
 }
 
@@ -275,6 +262,7 @@ func (s *session) drop(h *Hold) {
 	}
 	if s.life.Err() != nil || isClosed(h.gone) {
 		delete(s.holds, h.id)
+		notify(s.workEnded)
 	} else {
 		drop := &pb.HoldRequest_Drop{Id: h.id}
 		if h.isJob || h.isShard {
@@ -320,12 +308,6 @@ func (s *session) end(why *Error) {
 	}
 }
 
-// shutDown begins to close the session, which is renewed until it is idle.
-func (s *session) shutDown() {
-	s.closing = true
-	s.signalAll(closed())
-}
-
 func (s *session) signalAll(why *Error) {
 	for _, h := range s.holds {
 		if h.handedOut {
@@ -335,36 +317,4 @@ func (s *session) signalAll(why *Error) {
 		}
 	}
 	s.checkIdle()
-}
-
-// checkIdle lets the session be closed when its work has ended. A closed client waits only for blocks.
-func (s *session) checkIdle() {
-	if s.idle.Err() != nil || !s.closing && s.life.Err() == nil {
-		return
-	}
-	if (s.closing || len(s.keptFor) == 0) && !s.hasWork() && !s.awaitsOutcome() {
-		s.setIdle()
-	}
-}
-
-// awaitsOutcome reports whether closing the session could discard the outcome of a job, also that it has not started.
-func (s *session) awaitsOutcome() bool {
-	for _, h := range s.holds {
-		if h.isJob && s.life.Err() == nil {
-			return true
-		}
-	}
-	return false
-}
-
-func (s *session) hasWork() bool {
-	for _, h := range s.holds {
-		if h.registration != nil && h.ctx.Err() != nil {
-			continue // no work runs under it
-		}
-		if h.handedOut && !h.isDropped() && (!s.closing || len(h.blocks) > 0) {
-			return true
-		}
-	}
-	return false
 }

@@ -17,7 +17,6 @@ import (
 // granted returns a hold whose grant has arrived, in a session without a stream and without a guarantee.
 func granted(t *testing.T) (*session, *Hold) {
 	s := newSession(&Client{ttl: time.Hour})
-	s.socket = &socket{}
 	h := newHold(t.Context(), s, &pb.HoldRequest_Hold{})
 	h.id, s.holds[1] = 1, h
 	s.handle(&pb.HoldResponse{Message: &pb.HoldResponse_Granted_{Granted: &pb.HoldResponse_Granted{Id: 1, FencingToken: 7}}})
@@ -62,29 +61,13 @@ func TestALostHoldIsDroppedOnlyWhenItIsReleased(t *testing.T) {
 	}
 }
 
-func TestWorkThatIgnoresItsSignalKeepsTheSessionForOneTTL(t *testing.T) {
-	s, h := granted(t)
-	answer(s, 0)
-	s.client.ttl = time.Millisecond
-	_ = h.run(t.Context(), func(context.Context, *Hold) error {
-		s.locked(s.shutDown)
-		<-s.idle.Done()
-		return nil
-	})
-}
+// CutConnection lets the tests of the package synod_test close the socket of the current session, as a reset does.
+func CutConnection(c *Client) { _ = c.session.Load().conn.Close() }
 
-func TestASocketThatGRPCClosesEndsTheGuaranteeButStaysOpen(t *testing.T) {
-	s, h := granted(t)
-	answer(s, 0)
-	var sidecar net.Conn
-	s.socket.Conn, sidecar = net.Pipe()
-	defer s.socket.keepOpen()()
-	if _ = s.socket.Close(); h.Held() {
-		t.Fatal("the hold is still held")
-	}
-	if err := sidecar.SetDeadline(time.Time{}); err != nil {
-		t.Fatalf("the sidecar got %v", err)
-	}
+// FinishWithinOf returns the time to finish of a job with these options.
+func FinishWithinOf(options ...JobOption) (time.Duration, error) {
+	request, err := jobRequest("report", "@daily", func(context.Context, *Run) error { return nil }, options)
+	return request.GetJob().GetFinishWithin().AsDuration(), err
 }
 
 // hungClient returns a client whose sidecar opens the session, and then neither reads nor answers.
@@ -120,7 +103,7 @@ func TestASilentSidecarEndsTheSessionWhileSendBlocks(t *testing.T) {
 	if pause(s.life, time.Minute) {
 		t.Fatal("the session has not ended")
 	}
-	if next, err := c.open(t.Context(), ""); err != nil || next.socket == s.socket {
+	if next, err := c.open(t.Context(), ""); err != nil || next.conn == s.conn {
 		t.Fatalf("got %v, want a session with a new connection", err)
 	}
 }

@@ -15,38 +15,49 @@ import (
 // lastAttemptMax is how long a closed client tries to close a session whose stream has ended.
 const lastAttemptMax = time.Second
 
-// run opens the stream of the session, serves it until no work is left, and closes the session. The stream has
-// a connection of its own, so that the next session does not use one that has become silent.
+// stream is one call of Hold. It has a connection of its own, so that the next one does not use a connection that has
+// become silent.
+type stream struct {
+	pb.HoldService_HoldClient
+	conn   *grpc.ClientConn
+	ctx    context.Context
+	cancel context.CancelCauseFunc
+	opened *pb.HoldResponse_Opened
+}
+
+// run opens the session, keeps it until no work is left, and closes it.
 func (s *session) run(token string) {
 	c := s.client
-	ctx, cancel := context.WithCancelCause(withToken(context.Background(), token))
-	defer cancel(nil)
-	conn, err := c.connect()
-	if err == nil {
-		defer conn.Close()
-		late := time.AfterFunc(patience, func() { cancel(c.silent()) })
-		stop := context.AfterFunc(c.life, func() { cancel(ErrClosed) })
-		err = s.handshake(ctx, conn, late)
-		late.Stop()
-		stop()
-	}
+	defer s.witnesses.closeAllBut(0)
+	st, err := s.connect(c.life, token, nil)
 	if err != nil {
-		failure := c.failure(ctx, err).withMaybeApplied(false) // a session without holds harms nobody
+		failure := c.failure(c.life, err).withMaybeApplied(false) // a session without holds harms nobody
 		s.locked(func() { s.end(failure) })
 		return
 	}
-	if s.socket != nil {
-		defer s.socket.keepOpen()()
-	}
+	defer st.conn.Close()
+	defer st.cancel(nil)
+	s.locked(func() {
+		opened := st.opened
+		s.conn, s.key, s.number, s.secret = st.conn, opened.GetSessionId(), opened.GetSessionNumber(), opened.GetSecret()
+		s.hasJobs, s.hasJobControl, s.hasGroups = opened.GetJobs(), opened.GetJobControl(), opened.GetGroups()
+		s.hasLockSets, s.hasBoundKeys = opened.GetLockSets(), opened.GetBoundKeys()
+	})
 	c.noteOutage(nil)
 	s.locked(s.ping)
 	close(s.opened)
 	last := make(chan error, 1)
 	go s.keepAlive()
-	go s.write()
-	go func() { last <- s.read(ctx) }()
+	go s.write(st)
+	go func() { last <- s.read(st) }()
 
-	<-s.idle.Done()
+	select {
+	case <-s.idle.Done():
+	case <-s.life.Done():
+		st.cancel(nil)
+		s.resume()
+		<-s.idle.Done()
+	}
 	if s.life.Err() == nil {
 		s.locked(func() {
 			s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Close_{Close: &pb.HoldRequest_Close{}}})
@@ -54,7 +65,7 @@ func (s *session) run(token string) {
 		if pause(s.life, min(c.ttl, c.callLimit(), patience)) {
 			return // the sidecar is silent
 		}
-		if cancel(nil); <-last == io.EOF {
+		if st.cancel(nil); <-last == io.EOF {
 			return
 		}
 	}
@@ -63,31 +74,46 @@ func (s *session) run(token string) {
 	}
 }
 
-func (s *session) handshake(ctx context.Context, conn *grpc.ClientConn, late *time.Timer) (err error) {
+// connect returns a stream that has opened the session, or has resumed it. The context only limits this call.
+func (s *session) connect(ctx context.Context, token string, resume *pb.HoldRequest_Resume) (*stream, error) {
 	c := s.client
-	s.conn = conn
-	if s.stream, err = pb.NewHoldServiceClient(conn).Hold(ctx); err != nil {
+	conn, err := c.connect()
+	if err != nil {
+		return nil, err
+	}
+	st := &stream{conn: conn}
+	st.ctx, st.cancel = context.WithCancelCause(withToken(context.Background(), token))
+	defer context.AfterFunc(ctx, func() { st.cancel(ErrClosed) })()
+	if err := s.handshake(st, resume); err != nil {
+		defer conn.Close()
+		defer st.cancel(nil)
+		return nil, c.failure(st.ctx, err)
+	}
+	return st, nil
+}
+
+func (s *session) handshake(st *stream, resume *pb.HoldRequest_Resume) (err error) {
+	c := s.client
+	late := time.AfterFunc(patience, func() { st.cancel(c.silent()) })
+	defer late.Stop()
+	if st.HoldService_HoldClient, err = pb.NewHoldServiceClient(st.conn).Hold(st.ctx); err != nil {
 		return err
 	}
-	open := &pb.HoldRequest_Open{Ttl: durationpb.New(c.ttl), Identity: c.identity, Namespace: c.namespace}
-	if connection, ok := peer.FromContext(s.stream.Context()); ok {
-		s.locked(func() { s.socket, _ = connection.LocalAddr.(*socket) })
+	open := &pb.HoldRequest_Open{Ttl: durationpb.New(c.ttl), Identity: c.identity, Namespace: c.namespace, Resume: resume}
+	if connection, ok := peer.FromContext(st.Context()); ok {
+		if own, ok := connection.LocalAddr.(*socket); ok {
+			open.Socket = s.witnesses.describe(own.Conn)
+		}
 	}
-	if s.socket != nil {
-		open.Socket = s.socket.describe()
-	}
-	_ = s.stream.Send(&pb.HoldRequest{Message: &pb.HoldRequest_Open_{Open: open}}) // Recv has the error
-	if headers, _ := s.stream.Header(); headers != nil {
+	_ = st.Send(&pb.HoldRequest{Message: &pb.HoldRequest_Open_{Open: open}}) // Recv has the error
+	if headers, _ := st.Header(); headers != nil {
 		c.reached.Store(true) // they also come without a quorum
 		late.Reset(openPatience)
 	}
-	response, err := s.stream.Recv()
-	opened := response.GetOpened()
-	s.locked(func() {
-		s.key, s.number, s.hasJobs = opened.GetSessionId(), opened.GetSessionNumber(), opened.GetJobs()
-		s.hasJobControl, s.hasGroups = opened.GetJobControl(), opened.GetGroups()
-		s.hasLockSets, s.hasBoundKeys = opened.GetLockSets(), opened.GetBoundKeys()
-	})
+	response, err := st.Recv()
+	if st.opened = response.GetOpened(); err == nil {
+		s.witnesses.closeAllBut(1)
+	}
 	return err
 }
 
@@ -99,7 +125,7 @@ func (s *session) keepAlive() {
 }
 
 // write is the only sender, so that no caller waits for a sidecar that does not read.
-func (s *session) write() {
+func (s *session) write(st *stream) {
 	for {
 		select {
 		case <-s.life.Done():
@@ -109,17 +135,17 @@ func (s *session) write() {
 		var requests []*pb.HoldRequest
 		s.locked(func() { requests, s.outbox = s.outbox, nil })
 		for _, request := range requests {
-			_ = s.stream.Send(request) // Recv has the error
+			_ = st.Send(request) // Recv has the error
 		}
 	}
 }
 
-func (s *session) read(ctx context.Context) error {
+func (s *session) read(st *stream) error {
 	for {
-		response, err := s.stream.Recv()
+		response, err := st.Recv()
 		if err != nil {
 			// The error may be about another hold. The next session shows whether it lasts.
-			failure := s.client.failure(ctx, err).asTemporary()
+			failure := s.client.failure(st.ctx, err).asTemporary()
 			s.locked(func() { s.end(failure) })
 			return err
 		}

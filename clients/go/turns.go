@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// turnMax limits the time of a turn without a call. Turns only save work, so a slow or nested function need not keep
+// turnMax limits the time of a turn without a call. Turns only save work, so a slow function need not keep
 // others waiting. A slow cluster ends no turn, because further attempts would only slow it down more.
 const turnMax = time.Second
 

@@ -35,10 +35,7 @@ func (c *Client) Transact(ctx context.Context, change func(tx *Tx) error, condit
 	if change == nil {
 		return noFunction("Transact")
 	}
-	if isEmptyList(conditions) {
-		return invalid("the list of conditions is empty, so nothing guards the writes; pass nil if that is intended")
-	}
-	ctx, only := c.onlyFences(ctx, conditions)
+	ctx, only := onlyFences(ctx, conditions)
 	if only.err != nil {
 		return only.err
 	}
@@ -187,7 +184,7 @@ func (tx *Tx) step(change func() error) error {
 	if tx.isOver || tx.updater == nil {
 		err := invalid("the Tx is used outside its function, which has no effect; use it only while Transact calls that")
 		if tx.isOver && tx.failure == nil { // Transact cannot report it, and programs may ignore the errors of a Tx
-			tx.updater.client.warnOnce(err.Error())
+			tx.updater.client.log().Error(err.Error())
 		}
 		return err
 	}

@@ -17,8 +17,8 @@ const (
 )
 
 // Update stores the result of change for the value of a key, and returns it. If the key does not exist, change gets
-// the zero Value. An error of change ends the call. If change returns nil without an error, Update stores an empty
-// value, and logs a warning.
+// the zero Value. An error of change ends the call. So does a result of nil; an empty value is []byte{}. It is an
+// error to call Update or [Client.Transact] of the same client in change.
 //
 // If somebody changes the key meanwhile, Update starts again after a pause, so change may be called several times.
 // After the [Timeout], the error is [ErrRevisionMismatch]. At most one result is stored, and after an error none,
@@ -31,7 +31,7 @@ func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]b
 	if change == nil {
 		return Value{}, noFunction("Update")
 	}
-	ctx, only := c.onlyFences(ctx, conditions)
+	ctx, only := onlyFences(ctx, conditions)
 	if only.err != nil {
 		return Value{}, only.err
 	}
@@ -42,12 +42,15 @@ func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]b
 			return false, err
 		}
 		current := valueOf(found.Value)
+		if found.Found && current.Data == nil {
+			current.Data = []byte{} // so that change may return it
+		}
 		data, err := change(current)
 		if err != nil {
 			return false, err
 		}
-		if data == nil && (!found.Found || len(current.Data) > 0) {
-			c.warnOnce("synod: the function of Update returned nil, which stores an empty value; return []byte{} for that, or an error to store nothing")
+		if data == nil {
+			return false, invalid("the function of Update returned nil, so nothing was stored; return []byte{} for an empty value, or an error to store nothing")
 		}
 		only.revision = &current.Revision
 		ended := c.turns.call(u.turn)
@@ -73,7 +76,11 @@ type updater struct {
 // run repeats an attempt that has certainly stored nothing because of a conflict. The keys are those that are known
 // before the first one.
 func (u *updater) run(ctx context.Context, keys []string, attempt func() (conflict bool, _ error)) error {
-	c := u.client
+	c, caller := u.client, goroutine()
+	if _, isNested := c.changing.LoadOrStore(caller, nil); isNested {
+		return invalid("Update or Transact was called inside the function of another one, which may run several times; make all changes in one Transact")
+	}
+	defer c.changing.Delete(caller)
 	if err := c.awaitAgent(ctx); err != nil {
 		return err
 	}

@@ -77,8 +77,8 @@ func testUpdates(t *testing.T, sidecar *synodtest.Sidecar) {
 				isFirst = false
 				cancelled, cancel := context.WithCancel(ctx)
 				cancel()
-				is(t, second(c.Update(cancelled, "nested", increment)), context.Canceled)
-				must(c.Update(ctx, "nested", increment))
+				is(t, <-background(func() error { return second(c.Update(cancelled, "nested", increment)) }), context.Canceled)
+				is(t, <-background(func() error { return second(c.Update(ctx, "nested", increment)) }), nil)
 			}
 			return increment(old)
 		}))

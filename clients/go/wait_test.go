@@ -118,6 +118,7 @@ func testWaits(t *testing.T, sidecar *synodtest.Sidecar) {
 		<-first.Context().Done()
 		eventually(func() bool { return p.refused.Load() > 3 })
 		p.setDown(false)
+		is(t, first.Release(), synod.ErrLockLost)
 		is(t, held.Release(), nil)
 		is(t, <-waiter, nil)
 		if next := must(candidate.WaitUntilElected(ctx)); next.Token() <= first.Token() || next.GuaranteedFor() <= 0 {

@@ -54,10 +54,11 @@ func Start(t testing.TB) *Sidecar {
 	return sidecar
 }
 
-// Client returns a new client of the sidecar, which is closed when the test ends.
+// Client returns a new client of the sidecar. When the test ends, the client is closed by force, which frees all its
+// holds.
 func (s *Sidecar) Client(t testing.TB, options ...synod.Option) *synod.Client {
 	client := synod.New(append([]synod.Option{synod.Endpoint(s.Endpoint), synod.TokenFile("")}, options...)...)
-	t.Cleanup(func() { _ = client.Close() })
+	t.Cleanup(func() { _ = client.ForceClose() })
 	return client
 }
 

@@ -156,6 +156,57 @@ func (b *block) release() {
 	emit("released", b.id, nil)
 }
 
+// hanging is a job or a replica whose first block ignores its signal, and lasts until it is released.
+type hanging struct {
+	id       string
+	entered  atomic.Bool
+	released chan struct{}
+}
+
+// startHanging gets the words of the command from the kind on.
+func startHanging(ctx context.Context, c *synod.Client, id string, words []string) *hanging {
+	h := &hanging{id: id, released: make(chan struct{})}
+	options := []synod.JobOption{synod.FinishWithin(0)}
+	if limit := number(words[2]); limit > 0 {
+		options = append(options, synod.TimeLimit(time.Duration(limit)*time.Millisecond))
+	}
+	go func() {
+		var err error
+		if words[0] == "job" {
+			err = c.RunJob(ctx, words[1], "@every 2s",
+				func(ctx context.Context, r *synod.Run) error { return h.work(ctx, r.Hold) }, options...)
+		} else {
+			err = c.Group(words[1], synod.Shards(1)).Run(ctx,
+				func(ctx context.Context, s *synod.Shard) error { return h.work(ctx, s.Hold) })
+		}
+		if err != nil {
+			report(id, err, nil)
+		}
+	}()
+	return h
+}
+
+func (h *hanging) work(ctx context.Context, hold *synod.Hold) error {
+	if h.entered.Swap(true) {
+		return nil
+	}
+	emit("granted", h.id, fields{"token": hold.Token()})
+	select {
+	case <-ctx.Done():
+		emit("signal", h.id, nil)
+		<-h.released
+	case <-h.released:
+	}
+	emit("released", h.id, nil)
+	return nil
+}
+
+func (h *hanging) release() {
+	if close(h.released); !h.entered.Swap(true) {
+		emit("released", h.id, nil)
+	}
+}
+
 func first(c *synod.Client, id, name string) {
 	k := c.Candidate(name)
 	ran := k.IsLeader(context.Background()) == nil
@@ -317,6 +368,7 @@ func cycles(c *synod.Client, id, name string, count int) {
 func main() {
 	clients := map[string]*synod.Client{}
 	releases := map[string]func(){}
+	cancels := map[string]func(){}
 	blocks := map[string]*block{}
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := append(strings.Split(lines.Text(), " "), "")
@@ -329,6 +381,8 @@ func main() {
 			report(id, nil, nil)
 		case "close":
 			go func(c *synod.Client) { report(id, c.Close(), nil) }(clients[id])
+		case "force-close":
+			go func(c *synod.Client) { report(id, c.ForceClose(), nil) }(clients[id])
 		case "lock", "lead":
 			ctx, cancel := context.WithCancel(context.Background())
 			done := make(chan struct{})
@@ -336,9 +390,12 @@ func main() {
 			go func() { hold(ctx, c, words); close(done) }()
 		case "work", "serve":
 			blocks[id] = startBlock(c, words[0], id, words[3])
-			releases[id] = blocks[id].release
+			releases[id], cancels[id] = blocks[id].release, blocks[id].cancel
+		case "hang":
+			ctx, cancel := context.WithCancel(context.Background())
+			releases[id], cancels[id] = startHanging(ctx, c, id, words[3:]).release, cancel
 		case "cancel":
-			go blocks[id].cancel()
+			go cancels[id]()
 		case "fail":
 			blocks[id].outcome <- errors.New("the work has failed")
 		case "first":

@@ -73,6 +73,7 @@ func row(number int, call func(key string)) {
 
 func main() {
 	defer c.Close()
+	defer candidate.Close()
 	defer done(hold, nil)
 	defer done(set, nil)
 	defer done(registration, nil)
