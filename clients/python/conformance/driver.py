@@ -36,7 +36,8 @@ with patch("os.register_at_fork") as fork_hooks:
         escape,
     )
 
-clients, holds, blocks, tasks = {}, {}, {}, {}
+clients, holds, blocks, tasks, hangs = {}, {}, {}, {}, {}
+releasing = set()
 located = set()  # the shards that a call has returned
 
 
@@ -70,20 +71,27 @@ async def keep(id, hold):
         async with hold:
             values.grants[id] = hold
             emit(id, "granted", token=hold.token)
-            while (before := micros()) and hold.held:
-                emit(id, "held", micros=before)
-                await asyncio.sleep(0.01)
-            await asyncio.Future()  # until the loss cancels this task
-    except LockLost as error:
-        if not hold.held:
-            emit(id, "unheld")
-        if hold.lost.is_set():
-            emit(id, "lost", reason=error.reason)
+            try:
+                while (before := micros()) and hold.held:
+                    emit(id, "held", micros=before)
+                    await asyncio.sleep(0.01)
+                await asyncio.Future()  # until the loss cancels this task
+            except asyncio.CancelledError:
+                if id in releasing or not hold.lost.is_set():
+                    raise
+            try:
+                hold.ensure_held()
+            except LockLost as error:
+                emit(id, "unheld")
+                emit(id, "lost", reason=error.reason)
+            await asyncio.Future()  # until the release
     except Exception as error:
-        fail(id, error)
+        if not (id in values.grants and isinstance(error, LockLost)):
+            fail(id, error)
 
 
 async def release(id, task):
+    releasing.add(id)
     task.cancel()
     with suppress(asyncio.CancelledError):
         await task
@@ -121,7 +129,9 @@ class Block:
             try:
                 await asyncio.shield(outcome)
             finally:
-                await outcome  # the clean-up of a cancelled task
+                with suppress(asyncio.CancelledError):  # a cancelled task can also lose its lock
+                    await asyncio.shield(outcome)  # the clean-up
+                await outcome
             self._finished = True
         if hold.lost.is_set():
             emit(self._id, "signal")
@@ -144,6 +154,41 @@ class Block:
         self._entered = True
         emit(self._id, "granted", token=hold.token)
         threading.Thread(target=steps, daemon=True).start()
+
+
+class Hang:
+    """A job or a replica whose first block ignores its signal, and lasts until the command `release`."""
+
+    def __init__(self, id: str, client: Client, kind: str, name: str, limit: float) -> None:
+        self._id, self._blocks = id, itertools.count()
+        self.released = threading.Event()
+        if kind == "job":
+            run = client.run_job_async(name, "@every 2s", self._work, finish_within=0, time_limit=limit or None)
+        else:
+            run = client.group(name, shards=1).run_async(self._work)
+        self.task = asyncio.create_task(self._run(run))
+
+    async def _run(self, run: Awaitable[None]) -> None:
+        try:
+            await run
+        except Exception as error:
+            fail(self._id, error)
+
+    async def _work(self, hold: Hold) -> None:
+        if next(self._blocks):
+            return
+        emit(self._id, "granted", token=hold.token)
+        signalled = False
+        while not self.released.is_set():
+            try:
+                await asyncio.sleep(0.01)
+            except asyncio.CancelledError:
+                if self._id not in hangs:  # the driver exits
+                    raise
+                if not signalled:
+                    signalled = True
+                    emit(self._id, "signal")
+        emit(self._id, "released")
 
 
 def tick(id: str, run: Run) -> None:
@@ -324,7 +369,15 @@ def obey(verb, id, *words):
             clients[id] = Client(http, namespace=namespace, ttl=ttl, token_file=token_file, identity=name)
             emit(id, "done")
         case "close", ():
-            in_thread(id, clients.pop(id).close)
+            in_thread(id, clients[id].close)
+        case "force-close", ():
+            in_thread(id, partial(clients[id].close, force=True))
+        case "hang", (client, kind, name, limit_ms):
+            hangs[id] = Hang(id, clients[client], kind, name, int(limit_ms) / 1000)
+        case "cancel", () if id in hangs:
+            hangs[id].task.cancel()
+        case "release", () if id in hangs:
+            hangs[id].released.set()
         case "lock", (client, name, wait_ms):
             holds[id] = clients[client].lock(name, wait=None if wait_ms == "-1" else int(wait_ms) / 1000)
             tasks[id] = asyncio.create_task(keep(id, holds[id]))
@@ -407,6 +460,7 @@ async def main():
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(commands), sys.stdin)
     async for line in commands:
         obey(*line.decode().split())
+    hangs.clear()
 
 
 asyncio.run(main())

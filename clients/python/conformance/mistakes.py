@@ -3,7 +3,6 @@
 import asyncio
 import inspect
 import os  # noqa: F401
-import warnings
 from collections.abc import Callable
 from contextlib import aclosing, closing
 
@@ -44,16 +43,13 @@ def finish(result: object) -> None:
 
 
 def row(number: int, call: Callable[[str], object]) -> None:
-    with warnings.catch_warnings(record=True) as warned:
-        warnings.simplefilter("always", FutureWarning)
-        try:
-            finish(call(f"row-{number:04}"))
-            here = [each for each in warned if each.filename == __file__]
-            outcome = f"warning {here[0].message}" if here else "silent"
-        except (SynodError, TypeError) as error:
-            outcome = f"error {error!r}"
-        except Exception as error:
-            outcome = f"crash {error!r}"
+    try:
+        finish(call(f"row-{number:04}"))
+        outcome = "silent"
+    except (SynodError, TypeError) as error:
+        outcome = f"error {error!r}"
+    except Exception as error:
+        outcome = f"crash {error!r}"
     print("row", number, outcome, flush=True)
 
 

@@ -4,13 +4,12 @@ import asyncio
 import threading
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, aclosing, closing
+from contextlib import aclosing, closing
 from functools import partial
 from itertools import islice
 
 from synod_client import (
     Batch,
-    BoundKey,
     Cache,
     Candidate,
     Change,
@@ -188,9 +187,7 @@ def keep(id: str, new_hold: Callable[[], Hold], emit: Callable[..., None]) -> Ca
             hold.lost.set() if id in grants else hold.release()
 
         ends[id] = end
-        with ExitStack() as stack:
-            # A client that closes would wait for the block of a key.
-            stack.callback(hold.acquire().release) if isinstance(hold, BoundKey) else stack.enter_context(hold)
+        with hold:
             grants[id] = hold
             emit(id, "granted", tokens=getattr(hold, "tokens", {}))
             hold.lost.wait()

@@ -8,7 +8,17 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from support import PATIENCE, break_lock, holders, queued, run, until
 
-from synod_client import Client, LockLost, LockTimeout, SynodError, Value, _values, current_hold, escape
+from synod_client import (
+    Client,
+    InvalidArgument,
+    LockLost,
+    LockTimeout,
+    SynodError,
+    Value,
+    _values,
+    current_hold,
+    escape,
+)
 
 
 def test_a_lock_excludes_others_until_its_block_ends(synod):
@@ -69,15 +79,18 @@ def test_a_hold_is_used_once_and_has_no_token_before(synod):
         assert hold.held
 
 
-def test_closing_frees_the_locks_and_ends_the_waits(synod):
+def test_closing_ends_the_waits_and_waits_for_the_release_of_a_lock(synod):
     other = Client()
     hold = other.lock("a").acquire()
     with ThreadPoolExecutor() as pool:
         waiting = pool.submit(other.lock("a").acquire)
         until(lambda: queued(synod, "a"))
-        other.close()
+        pool.submit(other.close)
         assert waiting.exception().reason == "CLIENT_CLOSED"
-    assert hold.lost.is_set()
+        assert hold.lost.wait(PATIENCE)
+        until(lambda: not queued(synod, "a"))
+        assert holders(synod, "a")
+        hold.release()
     synod.lock("a", wait=PATIENCE).acquire()
     with pytest.raises(SynodError, match="closed"):
         other.lock("b").acquire()
@@ -164,6 +177,8 @@ def test_a_watch_yields_whole_views_until_the_client_is_closed(synod):
         lambda synod: Client(namespace="a b").lock("b").acquire(),
         lambda synod: Client("http://localhost:7404"),
         lambda synod: Client(ttl=0),
+        lambda synod: Client(namespace=""),
+        lambda synod: synod.close(force="no"),
     ],
 )
 def test_a_bad_argument_is_a_value_error_and_costs_no_other_lock(synod, call):
@@ -299,12 +314,12 @@ def test_pickling_says_what_to_do(synod):
             pickle.dumps(each)
 
 
-def test_a_nested_block_of_one_name_is_logged(synod, caplog):
-    with synod.lock("s", shared=True), synod.lock("s", shared=True), synod.lock("a"):
-        assert "not reentrant" not in caplog.text
-        with pytest.raises(SynodError), synod.lock("a", wait=0.01):
+def test_a_block_that_would_wait_for_itself_for_ever_is_refused(synod):
+    with synod.lock("s", shared=True), synod.lock("s", shared=True), synod.lock("a") as outer:
+        with pytest.raises(InvalidArgument, match="not reentrant"), synod.lock("a"):
             pass
-    assert "not reentrant" in caplog.text
+        with Client(namespace=os.environ["SYNOD_NAMESPACE"] + "-2") as other, other.lock("a"):
+            assert outer.held
 
 
 def test_freezegun_neither_stops_a_wait_nor_ends_a_hold(synod):
@@ -313,7 +328,7 @@ from freezegun import freeze_time
 from synod_client import Client
 with freeze_time("2020-01-01"), Client() as synod, synod.lock("a") as hold, freeze_time("2090-01-01"):
     assert not hold.lost.wait(0.01)
-    synod.lock("b", wait=60).acquire()
+    synod.lock("b", wait=60).acquire().release()
 """)
 
 

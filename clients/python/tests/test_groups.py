@@ -13,7 +13,7 @@ from contextlib import ExitStack, suppress
 import pytest
 from support import PATIENCE, Proxy, Script, run, settle, until
 
-from synod_client import AccessDenied, Client, InvalidArgument, LockLost, SynodError
+from synod_client import AccessDenied, Client, InvalidArgument, LockLost
 
 AGENT = {"SYNOD_HTTP_ENDPOINT": os.getenv("AGENT_HTTP_ENDPOINT"), "SYNOD_TOKEN_FILE": os.getenv("SYNOD_TOKEN_FILE", "")}
 
@@ -286,7 +286,7 @@ def test_wrong_use_says_what_to_do(synod):
 
 class GroupScript(Script):
     def __init__(self):
-        super().__init__(ttl=1, groups=True, jobControl=True)
+        super().__init__(ttl=1)
         self.group = self.client.group("orders", shards=8)
 
     def admit(self, previous=()):
@@ -321,7 +321,7 @@ def threads(script):
         yield threads
 
 
-def test_a_stuck_block_keeps_its_shard_until_its_replica_has_left(script, threads):
+def test_a_stuck_block_keeps_its_shard_even_after_its_replica_has_left(script, threads):
     shards, over = [], threading.Event()
     running = threads.submit(script.group.run, lambda shard: (shards.append(shard), over.wait(PATIENCE)))
     place, stuck, waiting = script.admit(), script.give(3), script.hold()
@@ -334,10 +334,15 @@ def test_a_stuck_block_keeps_its_shard_until_its_replica_has_left(script, thread
     assert shards[0].moving
 
     script.group.leave()
-    assert script.drops(3) == {waiting: "NOT_STARTED", place: "", stuck: "LOST"}
+    assert script.drops(2) == {waiting: "NOT_STARTED", place: ""}
     assert not shards[0].held
     running.result(PATIENCE)
+    script.await_pings(15)
+    assert script.requests.empty()
+    fence = {"kind": "CLAIM_KIND_LOCK", "name": "shard-3", "fencingToken": stuck}
+    assert script.called("ReportStuckWork")[0]["fences"] == [fence]
     over.set()
+    assert list(script.drops(1)) == [stuck]
 
 
 def test_a_replica_joins_again_with_the_shards_that_it_has_lost(script, threads):
@@ -478,17 +483,3 @@ def test_a_full_state_is_logged_once_and_the_replica_keeps_trying(script, thread
     assert joining.result(PATIENCE) is print
     script.admit()
     assert caplog.text.count("'orders' does not run") == 1
-
-
-def test_an_older_sidecar_gets_no_times_that_it_would_refuse(script, threads):
-    threads.submit(script.client.group("orders", shards=4, finish_within=1, return_within=5).each, print)
-    hold = script.requests.get(timeout=PATIENCE)["hold"]
-    assert sorted(hold["group"]) == ["maxShards", "name", "previousShards", "shards"]
-
-
-def test_a_sidecar_without_groups_gets_no_hold(script, threads):
-    script.opened = {"jobs": True}
-    for join in (script.group.each, script.group.run):
-        with pytest.raises(SynodError, match=r"0\.8\.0"):
-            join(print)
-    assert script.requests.empty()

@@ -128,7 +128,7 @@ def test_an_exception_while_the_thread_starts_leaves_a_working_client(synod):
     for number in range(12):
         with Client() as client:
             block(client.lock("a"), Interruption(number, below="add"))
-            client.lock("a", wait=PATIENCE).acquire()
+            client.lock("a", wait=PATIENCE).acquire().release()
 
 
 def test_a_second_thread_at_any_line_does_not_enter_the_same_hold(synod):

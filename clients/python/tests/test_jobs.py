@@ -1,4 +1,4 @@
-"""Scheduled jobs, with a real sidecar, and with one that answers only `open` and `ping` by itself."""
+"""Scheduled jobs, with a real sidecar, and with one that follows a script."""
 
 import asyncio
 import subprocess
@@ -8,9 +8,10 @@ from contextlib import suppress
 from datetime import datetime, timezone
 
 import pytest
-from support import PATIENCE, Script, run
+from support import PATIENCE, Script, run, until
 
-from synod_client import InvalidArgument, LockLost, SynodError
+from synod_client import InvalidArgument, LockLost
+from synod_client._arguments import job_request
 
 # Its last time is due for a new job, and the next one is almost never during a test.
 YEARLY = "@every 8760h"
@@ -18,7 +19,7 @@ YEARLY = "@every 8760h"
 
 @pytest.fixture
 def script():
-    return Script(jobs=True)
+    return Script()
 
 
 @pytest.fixture
@@ -102,15 +103,6 @@ def test_a_failed_run_is_recorded_and_the_job_continues(script, threads, caplog)
     assert [record.levelname for record in caplog.records] == ["ERROR"] * 3
 
 
-def test_a_sidecar_without_jobs_gets_no_hold(script, threads):
-    script.opened = {}
-    with pytest.raises(SynodError, match=r"0\.4\.0"):
-        script.client.job("report", "@daily")(print)
-    with pytest.raises(SynodError, match=r"0\.4\.0"):
-        script.client.run_job("report", "@daily", print)
-    assert script.requests.empty()
-
-
 def test_a_grant_that_crosses_a_close_is_not_started(script, threads):
     runs = []
     job = threads.submit(script.client.run_job, "report", "@daily", runs.append)
@@ -125,13 +117,25 @@ def test_a_grant_that_crosses_a_close_is_not_started(script, threads):
     assert not runs
 
 
-def test_a_closing_client_waits_until_a_success_is_stored(script, threads):
+@pytest.mark.parametrize(
+    ("is_marked", "fails", "outcome"), [(False, False, "LOST"), (True, False, "SUCCEEDED"), (True, True, "LOST")]
+)
+def test_a_run_that_ends_after_its_signal_is_lost_unless_it_has_finished(script, threads, is_marked, fails, outcome):
     begun = threading.Event()
-    ran = threads.submit(script.client.run_due, "report", "@daily", lambda run: (begun.set(), run.lost.wait()))
+
+    def work(run):
+        begun.set()
+        run.lost.wait()
+        if is_marked:
+            run.mark_finished()
+        if fails:
+            run.ensure_held()
+
+    ran = threads.submit(script.client.run_due, "report", "@daily", work, finish_within=0)
     id = script.grant(script.hold())
     assert begun.wait(PATIENCE)
     closing = threads.submit(script.client.close)
-    script.expect_drop(id, "SUCCEEDED")
+    script.expect_drop(id, outcome)
     script.assert_still_open(closing)
     script.end(id)
     closing.result(PATIENCE)
@@ -150,6 +154,56 @@ def test_a_run_whose_task_is_cancelled_is_lost(script, threads):
     job = threads.submit(asyncio.run, main())
     script.confirm(script.grant(script.hold()), "LOST")
     job.result(PATIENCE)
+
+
+def test_work_cannot_hide_the_cancellation_of_its_job(script, threads):
+    async def main():
+        async def work(run):
+            job.cancel()
+            with suppress(asyncio.CancelledError):
+                await asyncio.Future()
+
+        job = asyncio.create_task(script.client.run_job_async("report", "@daily", work))
+        with pytest.raises(asyncio.CancelledError):
+            await job
+
+    ended = threads.submit(asyncio.run, main())
+    script.confirm(script.grant(script.hold()), "LOST")
+    ended.result(PATIENCE)
+
+
+def test_a_stopped_run_keeps_its_lock_and_after_force_no_other_run_starts_beside_it(caplog):
+    script, begun, finish = Script(ttl=1), threading.Event(), threading.Event()
+    with ThreadPoolExecutor() as threads, script.client as client:
+        ran = threads.submit(client.run_due, "report", "@daily", lambda run: (begun.set(), finish.wait(PATIENCE)))
+        id = script.grant(script.hold())
+        assert begun.wait(PATIENCE)
+        script.send(stop={"id": id, "reason": "STOPPED", "message": "a test"})
+        script.await_pings(30)
+        until(lambda: "synodctl job stop report --force" in caplog.text)
+        script.end(id, "STOPPED", "FAILED_PRECONDITION")
+        script.await_pings(3)
+        assert not client.run_due("report", "@daily", print)
+        assert script.requests.empty()
+        finish.set()
+        assert ran.exception(PATIENCE).reason == "STOPPED"
+        ran = threads.submit(client.run_due, "report", "@daily", print)
+        script.confirm(script.grant(script.hold()), "SUCCEEDED")
+        assert ran.result(PATIENCE)
+
+
+def test_the_time_to_finish_comes_from_the_call_or_the_pod(monkeypatch):
+    def seconds(given=None):
+        return job_request("report", "@daily", "", None, 1, None, 0, given).finish_within
+
+    monkeypatch.delenv("SYNOD_FINISH_SECONDS", raising=False)
+    assert seconds() == 25
+    monkeypatch.setenv("SYNOD_FINISH_SECONDS", "595")
+    assert (seconds(), seconds(0)) == (595, 0)
+    for text in ("", "5s", "1.5", "-1"):
+        monkeypatch.setenv("SYNOD_FINISH_SECONDS", text)
+        with pytest.raises(InvalidArgument, match="SYNOD_FINISH_SECONDS"):
+            seconds()
 
 
 def test_a_loss_cancels_the_work_and_the_job_continues(script, threads):
@@ -171,12 +225,6 @@ def test_a_loss_cancels_the_work_and_the_job_continues(script, threads):
 
 def last_run(synod):
     return synod._call("JobService/ListJobs", {})["jobs"][0]["runs"][0]
-
-
-def test_a_sidecar_without_job_control_gets_no_retries(script, threads):
-    with pytest.raises(SynodError, match=r"0\.5\.0"):
-        script.client.run_job("report", "@daily", print, retries=1)
-    assert script.requests.empty()
 
 
 def test_a_job_over_the_limit_of_the_sidecar_is_logged_once(script, threads, caplog):
@@ -205,7 +253,7 @@ def test_a_run_finishes_however_its_process_is_asked_to_stop(synod, ending):
 import os, signal, threading, time
 from synod_client import Client
 synod, begun = Client(), threading.Event()
-@synod.job("report", "@every 2s", finish_within=600)
+@synod.job("report", "@every 2s")
 def report(run):
     begun.set()
     while not synod._session().stopping:
@@ -222,11 +270,10 @@ def test_a_normal_exit_signals_a_run_as_a_graceful_stop(synod):
 import threading
 from synod_client import Client
 synod, begun = Client(), threading.Event()
-@synod.job("report", "@every 2s")
+@synod.job("report", "@every 2s", finish_within=0)
 def report(run):
     begun.set()
     run.lost.wait()
-    run.ensure_held()
 begun.wait()
 """)
     assert last_run(synod)["error"] == "its process was asked to stop"

@@ -5,38 +5,18 @@ import signal
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 
 import pytest
-from support import PATIENCE, Proxy, holders, queued, settle, until
+from support import LONG, PATIENCE, Proxy, connected, holders, queued, running, settle, until
 
 from synod_client import Client, InvalidArgument, LockLost, LockTimeout, Unavailable, _guarantee, _session
-
-LONG = 3600  # no test can pass because this TTL has ended
 
 
 @pytest.fixture
 def client(synod):
-    with Client(ttl=LONG) as client:
+    with connected(ttl=LONG) as client:
         yield client
-
-
-@contextmanager
-def running(hold):
-    """Another thread stays in the block of the hold."""
-    entered, finish = threading.Event(), threading.Event()
-
-    def work():
-        with suppress(LockLost), hold:
-            entered.set()
-            finish.wait()
-
-    threading.Thread(target=work, daemon=True).start()
-    assert entered.wait(PATIENCE)
-    try:
-        yield hold
-    finally:
-        finish.set()
 
 
 def test_a_failed_block_signals_its_threads(synod):
@@ -68,14 +48,6 @@ def test_a_lost_lock_is_logged_and_kept_until_its_block_ends(client, monkeypatch
         assert not hold.held
     until(lambda: not holders(client, "a"))
     assert caplog.text.count("'a' was lost") == 1
-
-
-def test_a_block_that_ignores_its_signal_keeps_the_lock_only_for_a_ttl(synod):
-    client = Client()
-    with running(client.lock("a")):
-        client._session().ttl = 0.1
-        client.close()
-        until(lambda: not holders(synod, "a"))
 
 
 @pytest.mark.parametrize("what", ["client", "candidate"])
@@ -135,13 +107,12 @@ def test_an_async_close_waits_for_the_clean_up_of_tasks(synod, client):
 
 def test_a_leader_resigns_only_if_its_block_fails_and_then_tries_again(client):
     candidate = client.candidate("e")
-    first = candidate.wait_until_elected()
-    with candidate.leading(wait=0) as hold:
-        assert hold.token == first.token
-    assert first.held
-    with pytest.raises(KeyError), candidate.leading():
+    with candidate.leading() as first:
+        pass
+    with pytest.raises(KeyError), candidate.leading(wait=0) as hold:
         raise KeyError
-    assert first.lost.is_set()
+    assert hold.token == first.token
+    assert hold.lost.is_set()
     assert candidate.wait_until_elected(PATIENCE).token > first.token
 
 
@@ -155,22 +126,21 @@ def test_a_candidate_that_is_not_elected_says_why(synod, caplog):
 
 def test_a_session_that_was_given_up_is_closed_when_its_work_has_ended(synod):
     proxy = Proxy()
-    with Client(proxy.endpoint, ttl=LONG) as client:
+    with connected(proxy.endpoint, ttl=LONG) as client:
         candidate = client.candidate("e")
         first = candidate.wait_until_elected()
         with running(client.lock("a")) as hold:
             proxy.cut()
             assert hold.lost.wait(PATIENCE)
-            until(lambda: first._claim.released)
-            settle(client)
+            first.release()
+            assert candidate.wait_until_elected(PATIENCE).token > first.token
             assert holders(synod, "a")
-        assert candidate.wait_until_elected(PATIENCE).token > first.token
-        assert not holders(synod, "a")
+        until(lambda: not holders(synod, "a") and len(client._session()._streams) == 1)
 
 
 def test_a_wait_outlives_an_outage_that_is_longer_than_the_timeout(synod, monkeypatch, caplog):
     proxy = Proxy()
-    with ThreadPoolExecutor() as pool, Client(proxy.endpoint, ttl=LONG) as client:
+    with ThreadPoolExecutor() as pool, connected(proxy.endpoint, ttl=LONG) as client:
         with synod.lock("a"), monkeypatch.context() as patch:
             waiting = pool.submit(client.lock("a").acquire)
             until(lambda: queued(synod, "a"))
@@ -192,7 +162,7 @@ def test_a_silent_connection_is_replaced(synod, monkeypatch):
         settle(client)
         first = client._session()._stream
         with monkeypatch.context() as patch:
-            patch.setattr(_session, "_SILENCE_SECONDS", 1)
+            patch.setattr(_session, "SILENCE_SECONDS", 1)
             proxy.silence()
             candidate = client.candidate("e")
             until(lambda: client._session()._stream is not first)

@@ -3,7 +3,6 @@
 import asyncio
 import json
 import threading
-import warnings
 from concurrent.futures import ThreadPoolExecutor
 from unittest.mock import AsyncMock, create_autospec
 
@@ -21,6 +20,7 @@ WRITE = [Operation.put("k", "new")]
     [
         ("put", ("k", "new"), {"while_held": None}),
         ("put", ("k", "new"), {"while_held": []}),
+        ("put", ("k", "new"), {"while_held": False}),
         ("put", ("k", "new"), {"if_revision": None}),
         ("delete", ("k",), {"if_revision": None}),
         ("delete_prefix", ("k",), {"while_held": None}),
@@ -28,36 +28,22 @@ WRITE = [Operation.put("k", "new")]
         ("commit", (), {"when": [], "then": WRITE}),
     ],
 )
-def test_an_empty_guard_works_and_warns_once_at_the_line_of_the_caller(synod, method, arguments, options, form):
-    synod.put("k", "old")
-    with warnings.catch_warnings(record=True) as caught:
-        warnings.simplefilter("ignore")
-        warnings.simplefilter("default", FutureWarning)
-        for _ in range(2):
-            result = getattr(synod, method + form)(*arguments, **options)
-            if form:
-                asyncio.run(result)
-    [warning] = caught
-    assert warning.filename == __file__
-    assert str(warning.message).startswith(next(iter(options)))
-    assert b"old" not in [entry.data for entry in synod.list_values().entries]
-
-
-def test_an_empty_binding_warns():
-    with pytest.warns(FutureWarning, match="bound_to"):
-        Operation.put("k", "", bound_to=None)
-
-
-def test_the_types_that_an_earlier_release_converted_still_work_with_a_warning(synod):
+def test_an_empty_guard_is_refused_and_changes_nothing(synod, method, arguments, options, form):
     def write():
-        with synod.lock("l", shared=1, wait=True) as hold:
-            synod.put("k", "1", if_revision="0", while_held=Fence("l", str(hold.token)))
-            synod.put("k", "2", while_held=False)
+        result = getattr(synod, method + form)(*arguments, **options)
+        if form:
+            asyncio.run(result)
 
-    with pytest.warns(FutureWarning) as caught:
+    synod.put("k", "old")
+    with pytest.raises(InvalidArgument, match=next(iter(options))):
         write()
-    assert [warning.filename for warning in caught] == 5 * [__file__]
-    assert synod.get("k").data == b"2"
+    assert synod.get("k").data == b"old"
+
+
+def test_an_empty_namespace_variable_is_refused(monkeypatch):
+    monkeypatch.setenv("SYNOD_NAMESPACE", "")
+    with pytest.raises(InvalidArgument, match="SYNOD_NAMESPACE"):
+        Client()
 
 
 def test_a_wrong_type_is_refused_before_anything_is_sent(synod):
@@ -67,15 +53,18 @@ def test_a_wrong_type_is_refused_before_anything_is_sent(synod):
     fences = (True, "lock", 7, [None], {"a": 1}, Fence("a", None), Fence(None, 1), ["a", 1, "key"], ["a", 1])
     for mistake in (
         *(lambda each=each: client.put("k", "", while_held=each) for each in fences),
-        *(lambda each=each: client.put("k", "", if_revision=each) for each in (True, "one", 1.0, -1)),
+        *(lambda each=each: client.put("k", "", if_revision=each) for each in (True, "one", "0", 1.0, -1)),
         *(lambda each=each: client.put("k", each) for each in (None, 1, [1], "\ud800")),
         *(lambda each=each: client.lead("k", each) for each in (None, [1], "\ud800")),
         *(lambda each=each: client.commit(when=each) for each in (None, WRITE, Condition.exists("k"), [True])),
-        *(lambda each=each: client.lock("k", wait=each) for each in ("1", [1])),
+        *(lambda each=each: client.lock("k", wait=each) for each in ("1", [1], True)),
         *(lambda each=each: Client(**{each: 5}) for each in ("endpoint", "namespace", "identity", "token_file")),
         lambda: Client(ttl="10"),
         lambda: client.commit(then=[Condition.exists("k")]),
         lambda: client.lock("k", shared="no"),
+        lambda: client.lock("k", shared=1),
+        lambda: client.put("k", "", while_held=Fence("a", "1")),
+        lambda: Operation.put("k", "", bound_to=None),
         lambda: client.lock_all(None),
         lambda: client.get(1),
         lambda: client.keys(None),
@@ -205,7 +194,7 @@ def test_a_block_reports_the_fenced_write_of_another_thread(synod):
 
 
 def test_a_bind_that_ends_without_an_answer_may_be_applied():
-    script = Script(boundKeys=True)
+    script = Script()
     with ThreadPoolExecutor() as pool:
         binding = pool.submit(script.client.bind("k").acquire)
         script.hold()

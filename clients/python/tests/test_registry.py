@@ -37,7 +37,7 @@ def test_a_value_is_kept_after_the_timeout_of_set(synod, monkeypatch):
 
 
 def test_a_refused_value_leaves_the_previous_one_bound_and_is_tried_again():
-    script = Script(boundKeys=True)
+    script = Script()
     with ThreadPoolExecutor() as pool, script.client as client:
         registering = pool.submit(client.register, "k", "1")
         first = script.grant(script.hold())
@@ -51,7 +51,7 @@ def test_a_refused_value_leaves_the_previous_one_bound_and_is_tried_again():
 
 
 def test_set_reports_the_last_refusal_at_its_timeout(monkeypatch):
-    script = Script(boundKeys=True)
+    script = Script()
     with ThreadPoolExecutor() as pool, script.client as client:
         registering = pool.submit(client.register, "k", "1")
         script.grant(script.hold())
@@ -94,7 +94,7 @@ def test_set_leaves_the_key_to_another_process_before_the_notice_of_that_has_arr
 
 
 def test_a_key_that_is_replaced_before_its_grant_is_no_error():
-    script = Script(boundKeys=True)
+    script = Script()
     with ThreadPoolExecutor() as pool, script.client as client:
         registering = pool.submit(client.register, "k", "1")
         script.end(script.hold(), "REPLACED", "FAILED_PRECONDITION")
@@ -179,17 +179,11 @@ def test_changes_fail_if_the_cluster_was_created_again(synod, monkeypatch):
     assert not list(clusters)
 
 
-def test_a_start_in_the_future_fails_batches_and_is_a_warning_for_changes(synod, caplog):
-    start = synod.put("k", "") + 2
+@pytest.mark.parametrize("method", ["changes", "batches"])
+def test_a_start_in_the_future_is_an_error(synod, method):
     with pytest.raises(SynodError) as raised:
-        next(synod.batches(from_revision=start))
+        next(getattr(synod, method)(from_revision=synod.put("k", "") + 1000))
     assert raised.value.reason == "REVISION_FUTURE"
-    with ThreadPoolExecutor() as pool, Client() as client:
-        first = pool.submit(next, client.changes(from_revision=start))
-        until(lambda: "would be skipped" in caplog.text)
-        synod.put("k", "")
-        synod.put("k", "")
-        assert first.result(PATIENCE).revision == start
 
 
 @pytest.mark.parametrize("start", ["", "from gevent import monkey; monkey.patch_all()"])

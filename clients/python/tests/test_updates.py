@@ -185,3 +185,55 @@ def test_a_faulty_function_stores_nothing(synod):
         with pytest.raises(InvalidArgument):
             mistake()
     assert not synod.keys()
+
+
+def test_an_update_inside_another_is_refused(synod):
+    async def in_task(tx):
+        tx.put("k", "outer")
+        await asyncio.gather(synod.update_async("inner", increment))
+
+    for mistake in (
+        lambda: synod.transact(lambda tx: synod.transact(lambda inner: inner.put("inner", ""))),
+        lambda: synod.transact(lambda tx: (tx.put("k", "outer"), synod.update("inner", increment))),
+        lambda: synod.update("k", lambda old: synod.update("inner", increment).data),
+        lambda: asyncio.run(synod.transact_async(in_task)),
+    ):
+        with pytest.raises(InvalidArgument, match="inside"):
+            mistake()
+    assert not synod.keys()
+    assert synod.update("k", increment).data == b"1"
+
+
+def test_a_transaction_whose_task_can_still_write_stores_nothing(synod):
+    tasks = []
+
+    async def credit(tx):
+        await asyncio.Future()
+        tx.put("b", "130")
+
+    async def transfer(tx):
+        tx.put("a", "70")
+        tasks.append(asyncio.create_task(credit(tx)))
+
+    with pytest.raises(InvalidArgument, match="its tasks"):
+        asyncio.run(synod.transact_async(transfer))
+    assert not synod.keys()
+
+
+def test_a_task_without_the_transaction_may_outlast_it_and_update_later(synod):
+    async def main():
+        stored = asyncio.Event()
+
+        async def later():
+            await stored.wait()
+            return await synod.update_async("k", increment)
+
+        async def first(tx):
+            tx.put("k", "1")
+            return [asyncio.create_task(later())]
+
+        [task] = await synod.transact_async(first)
+        stored.set()
+        return await task
+
+    assert asyncio.run(main()).data == b"2"

@@ -3,16 +3,9 @@
 import asyncio
 
 import pytest
-from support import PATIENCE, Script, break_lock, holders, until
+from support import PATIENCE, break_lock, holders, until
 
-from synod_client import InvalidArgument, LockLost, Operation, SynodError
-
-
-def test_an_older_sidecar_gives_a_clear_error():
-    with Script().client as client:
-        for hold in (client.lock_all(["a", "b"]), client.bind("k")):
-            with pytest.raises(SynodError, match=r"too old .* 0\.9\.0"):
-                hold.acquire()
+from synod_client import InvalidArgument, LockLost, Operation
 
 
 def test_mistakes_that_would_change_other_keys_are_refused(synod):

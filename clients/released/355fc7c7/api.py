@@ -22,7 +22,7 @@ from synod_client import (
     Value,
 )
 
-Fences = Hold | Fence | Iterable[Hold | Fence] | None
+Fences = Hold | Fence | Iterable[Hold | Fence]
 Update = Callable[[bytes | None], bytes | str]
 compacted: type[SynodError] = RevisionCompacted
 
@@ -93,7 +93,7 @@ def conditions(relation: Literal["==", "!=", "<", ">"], value: bytes | str) -> l
     ]
 
 
-def operations(value: bytes | str, hold: Hold | None) -> list[Operation]:
+def operations(value: bytes | str, hold: Hold) -> list[Operation]:
     return [
         Operation.put("a", value),
         Operation.put("a", value, bound_to=hold),

@@ -59,7 +59,7 @@ async def keys(client: Client) -> tuple[str, list[list[str]]]:
     return escape(text="a"), [client.keys(), client.keys(prefix="a"), await client.keys_async(prefix="a")]
 
 
-async def values(client: Client, value: bytes | str, at: int | None, hold: Hold) -> tuple[Value | None, int, bool]:
+async def values(client: Client, value: bytes | str, at: int, hold: Hold) -> tuple[Value | None, int, bool]:
     await client.close_async()
     return (
         await client.get_async(key="a"),

@@ -54,7 +54,7 @@ def candidates(client: Client, value: bytes | str) -> tuple[Candidate, Hold | No
         return candidate, candidate.hold, candidate.is_leader, client.leader("a") or client.leader(name="a")
 
 
-def values(client: Client, value: bytes | str, at: int | None, hold: Hold | None) -> tuple[Value | None, int, bool]:
+def values(client: Client, value: bytes | str, at: int, hold: Hold) -> tuple[Value | None, int, bool]:
     return (
         client.get("a") or client.get(key="a"),
         client.put("a", value) or client.put(key="a", value=value, if_revision=at, while_held=hold),

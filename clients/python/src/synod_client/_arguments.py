@@ -3,12 +3,12 @@
 import hashlib
 import math
 import numbers
+import os
 import re
 from collections.abc import Iterable, Mapping
-from typing import Any, NamedTuple, cast
+from typing import Any, NamedTuple
 
 from ._errors import InvalidArgument
-from ._guards import warn_at_caller
 from ._sidecar import Message, encode
 
 _NAME_BYTES_MAX = 256
@@ -19,8 +19,18 @@ _LOCKS_MAX = 16
 SHARDS_MAX = 1024
 _SCHEDULE_BYTES_MAX = 1024
 _WAIT_SECONDS_MAX = 1e9
+_FINISH_SECONDS = 25
 _SURROGATE = re.compile("[\ud800-\udfff]")
 _NOT_ALLOWED = re.compile(r"[^A-Za-z0-9._/-]")
+
+
+class _Absent:
+    def __repr__(self) -> str:
+        return "<absent>"
+
+
+# The default of a fence or a condition. It differs from None, which a program may pass by mistake.
+ABSENT: Any = _Absent()
 
 
 class JobRequest(NamedTuple):
@@ -80,18 +90,12 @@ def checked_name(name: str) -> str:
 
 
 def checked_wait(wait: float | None) -> float | None:
-    if wait is True:
-        warn_at_caller("wait is True, which means one second. Pass seconds, or leave the option out for no limit.")
-        return 1
     wait = None if wait == math.inf else wait
     require(wait is None or is_seconds(wait), f"wait is {wait!r:.80}; use seconds, or None for no limit")
     return wait
 
 
 def _checked_shared(shared: bool | None) -> bool:
-    if type(shared) is int and shared in (0, 1):
-        warn_at_caller("shared is a number. Pass True or False.")
-        return bool(shared)
     require(shared is None or type(shared) is bool, f"shared is {shared!r:.80}; use True or False")
     return bool(shared)
 
@@ -124,14 +128,6 @@ def stored_value(value: bytes | str) -> str:
 def checked_number(name: str, number: int, greatest: int = 2**63 - 1) -> int:
     require(type(number) is int and 0 <= number <= greatest, f"{name} is {number!r:.80}; allowed: 0 to {greatest}")
     return number
-
-
-def checked_digits(name: str, number: int | str) -> int:
-    """Programs for release 0.9.0 may pass a number that they have read from a variable or a header."""
-    if isinstance(number, str) and number.isascii() and number.isdigit():
-        warn_at_caller(f"{name} is a string. Convert it with int().")
-        number = int(number)
-    return checked_number(name, cast(int, number))
 
 
 def election_request(name: str, value: bytes | str) -> Message:
@@ -184,14 +180,15 @@ def job_request(
     attempts: int,
     time_limit: float | None,
     retries: int,
-    finish_within: float,
+    finish_within: float | None,
 ) -> JobRequest:
     for field, text in (("schedule", schedule), ("zone", zone)):
         short = is_text(text) and len(text.encode()) <= _SCHEDULE_BYTES_MAX
         require(short, f"{field} is {text!r:.80}; use a string of at most 1024 characters")
     require(type(attempts) is int and 1 <= attempts <= 100, f"attempts is {attempts!r}; allowed: 1 to 100")
     require(type(retries) is int and 0 <= retries <= 20, f"retries is {retries!r}; allowed: 0 to 20")
-    require(is_seconds(finish_within, 86400), f"finish_within is {finish_within!r}; allowed: 0 to 86400 seconds")
+    allowed = finish_within is None or is_seconds(finish_within, 86400)
+    require(allowed, f"finish_within is {finish_within!r}; allowed: 0 to 86400 seconds")
     job: Message = {"name": checked_name(name), "schedule": schedule, "zone": zone, "attempts": attempts}
     for field, key, seconds in (("catch_up", "catchUp", catch_up), ("time_limit", "timeLimit", time_limit)):
         if seconds is not None:
@@ -199,4 +196,11 @@ def job_request(
             job[key] = f"{seconds:.3f}s"
     if retries:
         job["retries"] = retries
-    return JobRequest({"job": job}, finish_within)
+    return JobRequest({"job": job}, _default_finish_seconds() if finish_within is None else finish_within)
+
+
+def _default_finish_seconds() -> int:
+    """In a pod, the variable follows from its grace period."""
+    text = os.environ.get("SYNOD_FINISH_SECONDS", str(_FINISH_SECONDS))
+    require(bool(re.fullmatch("[0-9]{1,9}", text)), f"SYNOD_FINISH_SECONDS is {text!r:.80}; use whole seconds")
+    return int(text)

@@ -30,7 +30,7 @@ def call_began() -> float:
 def takes_arguments_at_once(method: Method) -> Method:
     """For a `def` that returns a coroutine, and otherwise behaves like an `async def`.
 
-    An `async def` may start later, in a task. By then a buffer may have changed, and a warning cannot name the caller.
+    An `async def` may start later, in a task. By then a buffer may have changed.
     """
 
     async def fail(error: SynodError) -> None:

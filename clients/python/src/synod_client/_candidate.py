@@ -11,7 +11,7 @@ from ._claim import Claim, may_wait_for
 from ._errors import ProcessBound, SynodError, closed, is_temporary, log, timed_out
 from ._hold import Hold
 from ._session import Session
-from ._sidecar import Message
+from ._sidecar import RETRY_SECONDS, Message
 from ._startup import PAUSE_SECONDS
 from ._waiting import Changes, now, start_thread
 
@@ -19,7 +19,11 @@ _PAUSE_SECONDS = 1
 
 
 class Candidate(ProcessBound):
-    """Campaigns in the background until it is closed, and again after each loss or error."""
+    """Campaigns in the background until it is closed, and again after each loss or error.
+
+    The client cannot see the end of work outside a block. So a leadership is handed over only one TTL after the last
+    check that has confirmed it, unless the program closes the candidate or releases that hold.
+    """
 
     def __init__(self, campaign: Campaign) -> None:
         self._campaign = campaign
@@ -39,12 +43,12 @@ class Candidate(ProcessBound):
     def wait_until_elected(self, timeout: float | None = None) -> Hold:
         """Returns the leadership as soon as this candidate has it. Raises LockTimeout after `timeout` seconds."""
         self.leading(wait=timeout).acquire().release()
-        return self._campaign.elected
+        return self._campaign.confirm_election()
 
     async def wait_until_elected_async(self, timeout: float | None = None) -> Hold:
         """Like `wait_until_elected()`."""
         (await self.leading(wait=timeout).acquire_async()).release()
-        return self._campaign.elected
+        return self._campaign.confirm_election()
 
     def leading(self, *, wait: float | None = None) -> Hold:
         """Returns a hold for `with`, which waits until this candidate leads. Several such blocks can run at once.
@@ -55,17 +59,17 @@ class Candidate(ProcessBound):
         return Hold(lambda: self._campaign, self._campaign.new_claim(checked_wait(wait)))
 
     def close(self) -> None:
-        """Signals the work, waits for its blocks as `Client.close()` does, and then resigns or leaves the queue."""
+        """Signals the work, and waits for it as `Client.close()` does. It resigns when its blocks have ended."""
         hold = self._campaign.close()
         if may_wait_for([hold._claim], blocking=True):
-            hold._claim.changes.wait(partial(self._campaign.session.until_idle, hold._claim))
+            hold._claim.changes.wait(partial(self._campaign.session.until_stopped, hold._claim))
             hold.release()
 
     async def close_async(self) -> None:
         """Like `close()`, but it also waits for the blocks of this event loop."""
         hold = self._campaign.close()
         if may_wait_for([hold._claim], blocking=False):
-            await hold._claim.changes.wait_async(partial(self._campaign.session.until_idle, hold._claim))
+            await hold._claim.changes.wait_async(partial(self._campaign.session.until_stopped, hold._claim))
             await hold.release_async()
 
     def __enter__(self) -> Candidate:
@@ -85,7 +89,18 @@ class Campaign:
         self.new_claim = partial(Claim, name, request, changes=self._changes)
         self._closed: SynodError | None = None
         self._warned = False
-        self.hold = self.elected = Hold(session, self.new_claim(None))
+        self.hold = self._elected = self._new_leadership()
+
+    def _new_leadership(self) -> Hold:
+        claim = self.new_claim(None)
+        claim.reliance_seconds = self.session.ttl
+        return Hold(self._current_session, claim)
+
+    def confirm_election(self) -> Hold:
+        """Returns the latest leadership that a waiter has got."""
+        hold = self._elected
+        hold._claim.confirm()
+        return hold
 
     def start(self) -> Candidate:
         try:
@@ -129,7 +144,7 @@ class Campaign:
         hold = self.hold
         whole = hold._claim
         if whole.check():
-            self.elected, claim.whole, claim.token, claim.guarantee = hold, whole, whole.token, whole.guarantee
+            self._elected, claim.whole, claim.token, claim.guarantee = hold, whole, whole.token, whole.guarantee
             whole.parts.add(claim)
             claim.check()  # either this sees the end of the leadership, or the session sees the part
             return 0
@@ -156,17 +171,16 @@ class Campaign:
             claim = self.hold._claim
             self._changes.wait(partial(self._until_ended, claim))
             error = claim.error
-            if claim.granted and error:
-                self._pause(self.session.ping_seconds)  # for work that has no block
-            self.hold._leave(None)
+            self.session.update(claim)
             self._changes.wait(partial(self.session.until_idle, claim))
+            self.hold._leave(None)
             if error and not self._is_over() and (claim.granted or error.reason != reported):
                 reported = error.reason
                 log.warning("Campaigning for %r again: %s", claim.name, error)
-            if not claim.granted or (error and error.reason == "BLOCK_FAILED"):
-                self._pause(_PAUSE_SECONDS)
+            has_failed = not claim.granted or (error and error.reason == "BLOCK_FAILED")
+            self._pause(_PAUSE_SECONDS if has_failed else RETRY_SECONDS)
             if not self._is_over():
-                self.hold = Hold(self._current_session, self.new_claim(None))
+                self.hold = self._new_leadership()
                 try:
                     self.hold._ask(object())
                 except SynodError:

@@ -44,9 +44,11 @@ class Claim:
         self.block: Block | None = None
         self.hold: Callable[[], object] = lambda: None  # a weak reference
         self.released = False
-        self.outcome = NOT_STARTED  # of a job or a shard, like the next three
+        self.forced = False  # its client was closed by force, so it is freed although its work may run
+        self.outcome = NOT_STARTED  # of a job or a shard, like the next four
         self.failure = ""
         self.cancelled = False
+        self.marked_finished = False
         self.finish_within = 0.0
         self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
         self.writes: set[object] = set()  # the calls of its block that are under way, and may write
@@ -56,6 +58,9 @@ class Claim:
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
+        # Of such a leadership: how long the program may rely on a check outside a block, and until when it does.
+        self.reliance_seconds = 0.0
+        self.relied_until = -math.inf
         # Set by the session, which resets the first two when it has to ask again:
         self.id = self.token = 0
         self.session_key = 0  # secret
@@ -63,7 +68,8 @@ class Claim:
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
         self.asked = False  # in any session
-        self.reported = self.reported_busy = self.dropped = False
+        self.reported = self.reported_busy = self.watched = False
+        self.dropped = False  # the drop was sent, or the cluster has taken the grant away
         self.located = False  # a request has got this shard, and may outlast its block
         self.moving = False  # the work of a shard must end, but its hold stays valid
         self.freed = False  # the sidecar confirmed the end, or is not expected to
@@ -114,10 +120,22 @@ class Claim:
         """Whether its block has the grant, and has not ended."""
         return bool(self.block and self.granted and not self.released and self.block.statement())
 
+    @property
+    def in_use(self) -> bool:
+        """Whether its block runs. Without a block, it is in use until the program releases it."""
+        return self.granted and not self.released and (not self.block or bool(self.block.statement()))
+
+    def tokens(self) -> list[tuple[str, int]]:
+        """The name and the fencing token of each lock or leadership that it was granted."""
+        if self.kind == "locks":
+            return [(name, int(token)) for name, token in self.grant["fencingTokens"].items()]
+        return [(self.target[1], self.token)]
+
     def report(self) -> Message:
-        """The fields of a drop that need a sidecar with job control."""
+        """The fields in the drop of a run or a shard."""
         closed = getattr(self.error, "reason", "") == "CLIENT_CLOSED"
-        return {"error": self.failure, "graceful": self.outcome == LOST and (self.cancelled or closed)}
+        graceful = self.outcome == LOST and (self.cancelled or closed)
+        return {"outcome": self.outcome, "error": self.failure, "graceful": graceful}
 
     def end(self, error: SynodError | None) -> None:
         """Ends the wait, or signals the work. It gives nothing away."""
@@ -152,22 +170,33 @@ class Claim:
             self.end(None)
         return 0.0 if self._ends else left
 
+    def confirm(self) -> float:
+        """Like `check()`, for the program, which may begin work if the claim is held."""
+        if self.reliance_seconds and self.check():
+            self.relied_until = now() + self.reliance_seconds
+        return self.check()  # either this sees the end of the claim, or the session sees the new time
+
     def blocks(self) -> list[Claim]:
         return [each for each in (self, *self.parts.copy()) if each.running]
 
-    def kept_for(self, ttl: float) -> float:
-        """The seconds for which an ended claim must still keep others out, because its work may run."""
-        working = self.granted and (not self.released or self.blocks())
-        return max(0.0, self.ended_at + ttl - now()) if working else 0.0
+    def users(self) -> list[Claim]:
+        """The work under this claim whose end the client will see. A key or a place in a group keeps nobody out."""
+        if self.forced or self.kind in ("key", "group"):
+            return []
+        return [each for each in (self.parts.copy() if self.reliance_seconds else (self,)) if each.in_use]
+
+    def has_work(self) -> bool:
+        """Whether work may run under this claim, so that it must keep others out, even if it has ended."""
+        return bool(self.users()) or (now() < self.relied_until and not self.released and not self.forced)
 
 
 def may_wait_for(claims: Iterable[Claim], blocking: bool) -> bool:
-    """False if a block of these claims might not end before the caller returns."""
-    blocks = [each for claim in claims for each in claim.blocks()]
-    if any(each in entered.get() for each in blocks):
+    """False if the work under these claims might not end before the caller returns."""
+    users = [each for claim in claims for each in claim.users()]
+    if any(each in entered.get() for each in users):
         return False
-    threads = {each.block.thread for each in blocks if each.block}
-    return not (blocking and threads and (threading.get_ident() in threads or _in_signal_handler()))
+    threads = {each.block.thread for each in users if each.block}
+    return not (blocking and users and (threading.get_ident() in threads or _in_signal_handler()))
 
 
 def _in_signal_handler() -> bool:

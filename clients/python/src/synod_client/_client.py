@@ -26,7 +26,7 @@ from ._decorator import Function, decorate
 from ._group import Group
 from ._hold import Hold, LockSet
 from ._job import Job, Run
-from ._session import Session
+from ._session import Session, Waits
 from ._sidecar import Sidecar
 from ._values import ValueCalls
 from ._watch import Leader, OnCurrent, follow, leaders, states, states_async, to_leader
@@ -64,7 +64,9 @@ class Client(ValueCalls, WriteCalls):
             os.fspath(token_file) if token_file else os.environ.get("SYNOD_TOKEN_FILE"),
             timeout,
         )
-        space = namespace or os.environ.get("SYNOD_NAMESPACE", "")
+        given = os.environ.get("SYNOD_NAMESPACE") if namespace is None else namespace
+        require(given != "", 'namespace or SYNOD_NAMESPACE is empty; name a namespace, or leave it out for "default"')
+        space = given or ""
         name = identity or os.environ.get("POD_NAME") or socket.gethostname()
         super().__init__(space, lambda: Session(new_sidecar(), ttl, name, space))
 
@@ -112,7 +114,7 @@ class Client(ValueCalls, WriteCalls):
         attempts: int = 1,
         time_limit: float | None = None,
         retries: int = 0,
-        finish_within: float = 0,
+        finish_within: float | None = None,
     ) -> Callable[[Function], Function]:
         """Returns a decorator that starts `run_job()` for a `def` on a background thread, until the client is closed.
 
@@ -137,17 +139,19 @@ class Client(ValueCalls, WriteCalls):
         attempts: int = 1,
         time_limit: float | None = None,
         retries: int = 0,
-        finish_within: float = 0,
+        finish_within: float | None = None,
     ) -> None:
         """Calls `work` for each run that this client gets, until it is closed. Each planned time starts at most once.
 
         `schedule` has the five fields of a CronJob in the time `zone` (UTC), or is a word such as "@daily" or
         "@every 5m". A run starts at most `catch_up` seconds late. A lost run may start `attempts` times, and a
         failed one is repeated `retries` times. After `time_limit` seconds, a run gets its signal and has failed. At
-        `close()`, at exit and at an unhandled SIGTERM, a run may continue for `finish_within` seconds.
+        `close()`, at exit and at an unhandled SIGTERM, a run may continue for `finish_within` seconds: by default
+        those of the variable SYNOD_FINISH_SECONDS, or else 25. The job keeps its lock until `work` has ended.
 
-        A run has succeeded if `work` returns, and failed if it raises, which is logged. If it raises after `run.lost`,
-        the run is lost. This call raises if the job is invalid or not allowed, or if the sidecar is too old.
+        A run has succeeded if `work` returns, and failed if it raises, which is logged. If it ends after `run.lost`,
+        the run is lost, unless it has called `run.mark_finished()` and returns. This call raises if the job is invalid
+        or not allowed.
         """
         request = job_request(name, schedule, zone, catch_up, attempts, time_limit, retries, finish_within)
         Job(self._session, request, work).run_all()
@@ -162,7 +166,7 @@ class Client(ValueCalls, WriteCalls):
         catch_up: float | None = None,
         attempts: int = 1,
         time_limit: float | None = None,
-        finish_within: float = 0,
+        finish_within: float | None = None,
     ) -> bool:
         """Calls `work` if this client gets a run within 2 s, and returns whether it did. It raises as a block does.
 
@@ -200,20 +204,26 @@ class Client(ValueCalls, WriteCalls):
         """Yields the leader of an election, or None: at once, and after each change, like `watch()`."""
         yield from states(follow(self._session(), self._path("observe", checked_name(name)), leaders), on_current)
 
-    def close(self) -> None:
-        """Signals all work, waits at most one TTL for running blocks, and frees all holds. Ends candidates and watches.
+    def close(self, *, force: bool = False) -> None:
+        """Ends waits, candidates, watches and bound keys, signals all work, and waits at most one TTL for it.
 
-        It does not wait for blocks in a block, on the event loop of a block, or in a signal handler. Each of their
-        locks is then freed when its block ends. Before all that, runs and shards get their `finish_within`, during
-        which the client still works.
+        Each hold is freed when its block ends or the program releases it, also after this call has returned. It does
+        not wait in a block, on the event loop of a block, or in a signal handler. Before all that, runs and shards get
+        their `finish_within`, during which the client still works.
+
+        With `force`, it signals and frees everything at once, so others may get a lock whose work still runs.
         """
-        for changes, seconds_left in self._session().close(blocking=True):
+        for changes, seconds_left in self._close(blocking=True, force=force):
             changes.wait(seconds_left)
 
-    async def close_async(self) -> None:
+    async def close_async(self, *, force: bool = False) -> None:
         """Like `close()`, but it also waits for the blocks of this event loop."""
-        for changes, seconds_left in self._session().close(blocking=False):
+        for changes, seconds_left in self._close(blocking=False, force=force):
             await changes.wait_async(seconds_left)
+
+    def _close(self, blocking: bool, force: bool) -> Waits:
+        require(type(force) is bool, f"force is {force!r:.80}; use True or False")
+        return self._session().close(blocking, force)
 
     async def run_job_async(
         self,
@@ -226,7 +236,7 @@ class Client(ValueCalls, WriteCalls):
         attempts: int = 1,
         time_limit: float | None = None,
         retries: int = 0,
-        finish_within: float = 0,
+        finish_within: float | None = None,
     ) -> None:
         """Like `run_job()`. A loss cancels the work. Cancelling the task ends the job, and a current run is lost."""
         request = job_request(name, schedule, zone, catch_up, attempts, time_limit, retries, finish_within)
@@ -242,7 +252,7 @@ class Client(ValueCalls, WriteCalls):
         catch_up: float | None = None,
         attempts: int = 1,
         time_limit: float | None = None,
-        finish_within: float = 0,
+        finish_within: float | None = None,
     ) -> bool:
         """Like `run_due()`."""
         request = job_request(name, schedule, zone, catch_up, attempts, time_limit, 0, finish_within)

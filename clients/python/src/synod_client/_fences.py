@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any
 
-from ._arguments import checked_digits, checked_list, checked_name, require
+from ._arguments import ABSENT, checked_list, checked_name, checked_number, require
 from ._candidate import Candidate
 from ._claim import entered
-from ._errors import LockLost, SynodError
-from ._guards import ABSENT, warn_at_caller
+from ._errors import InvalidArgument, LockLost, SynodError
 from ._hold import Fence, Hold, LockSet
-from ._sidecar import Message
+from ._sidecar import Message, to_fence
 
 WhileHeld = Hold | Fence | Candidate | Iterable[Hold | Fence | Candidate]
 _ADVICE = "a hold, a candidate, a Fence, or a list of them"
@@ -20,7 +19,7 @@ _ADVICE = "a hold, a candidate, a Fence, or a list of them"
 class Fences:
     """The argument `while_held`. A candidate stands for the leadership that it has now."""
 
-    def __init__(self, while_held: object = ABSENT, may_be_empty: bool = False) -> None:
+    def __init__(self, while_held: object = ABSENT) -> None:
         if while_held is ABSENT or while_held is None or while_held is False:  # as from `is_leader and hold`
             given: list[object] = []
         elif isinstance(while_held, Hold | Candidate) or _is_fence(while_held):
@@ -28,9 +27,8 @@ class Fences:
         else:
             given = checked_list("while_held", while_held, _ADVICE)
         if not given and while_held is not ABSENT:
-            text = "while_held is empty, so the write has no fence. Pass the candidate itself instead of candidate.hold, or a hold, or leave the option out."  # noqa: E501
-            require(may_be_empty, text)
-            warn_at_caller(text)
+            text = "while_held is empty, so the write would have no fence. Pass the candidate itself instead of candidate.hold, or a hold, or leave the option out."  # noqa: E501
+            raise InvalidArgument(text, "ARGUMENT_INVALID")
         self.each = [_resolved(each) for each in given]
 
     def message(self) -> Message:
@@ -42,11 +40,7 @@ class Fences:
                 fences += each.fences if isinstance(each, LockSet) else [each.fence]
             else:
                 fences.append(each)
-        fields = [
-            {"kind": f"CLAIM_KIND_{each.kind.upper()}", "name": each.name, "fencingToken": each.token}
-            for each in fences
-        ]
-        return {"fences": fields} if fields else {}
+        return {"fences": [to_fence(*each) for each in fences]} if fences else {}
 
 
 class Write:
@@ -88,4 +82,4 @@ def _resolved(given: Any) -> Hold | Fence:
     name, token, kind = given
     known = isinstance(kind, str) and kind.lower() in ("lock", "election")
     require(known, f"the kind of the fence is {kind!r:.80}; allowed: lock and election")
-    return Fence(checked_name(name), checked_digits("the token of the fence", token), kind)
+    return Fence(checked_name(name), checked_number("the token of the fence", token), kind)

@@ -74,7 +74,8 @@ class Group(ProcessBound):
     def leave(self) -> None:
         """Moves the shards to other replicas, and waits for that as `Client.close()` does. It can join again later.
 
-        A block that has not ended after `finish_within` loses its shard, which is released at most one TTL later.
+        After `finish_within`, `held` turns false, and this call waits at most one more TTL. No other replica gets a
+        shard before its block has ended.
         """
         if membership := self._membership:
             membership.changes.wait(membership.leave(blocking=True))

@@ -13,7 +13,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
 
 from ._claim import Block, Claim, entered
-from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary, log
+from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary
 from ._waiting import now
 
 Self = TypeVar("Self", bound="Hold")
@@ -70,7 +70,7 @@ class _Lost(threading.Event):
         return "loss" if is_over else "move" if claim.moving else ""
 
     def is_set(self) -> bool:
-        self._claim.check()
+        self._claim.confirm()
         return self._set or self._signal() != self._cleared
 
     def set(self) -> None:
@@ -82,7 +82,9 @@ class _Lost(threading.Event):
 
     def wait(self, timeout: float | None = None) -> bool:
         deadline = math.inf if timeout is None else now() + timeout
-        self._claim.changes.wait(lambda: 0 if self.is_set() else min(deadline - now(), self._claim.check() or math.inf))
+        claim = self._claim
+        pause = claim.reliance_seconds / 10 or math.inf  # a program that waits for the signal keeps checking
+        claim.changes.wait(lambda: 0 if self.is_set() else min(deadline - now(), claim.check() or math.inf, pause))
         return self.is_set()
 
 
@@ -114,12 +116,12 @@ class Hold(ProcessBound):
     @property
     def held(self) -> bool:
         """Whether nobody else can have it at this moment. Once a granted hold is not held, it never is again."""
-        return self._claim.check() > 0
+        return self._claim.confirm() > 0
 
     @property
     def guaranteed_for(self) -> float:
         """The seconds for which nobody else can get it, even without a further renewal. It is 0 unless `held`."""
-        return self._claim.check()
+        return self._claim.confirm()
 
     @property
     def lost(self) -> threading.Event:
@@ -135,7 +137,7 @@ class Hold(ProcessBound):
             raise LockLost(f"{self._claim.title} is not held. Use it only inside its block.", "LOCK_NOT_HELD")
 
     def acquire(self: Self) -> Self:
-        """Blocks until the hold is granted. Raises LockTimeout if its wait ends first."""
+        """Blocks until the hold is granted, or raises LockTimeout. Always release it, also after a loss."""
         return self._acquire(object())
 
     async def acquire_async(self: Self) -> Self:
@@ -254,14 +256,28 @@ class Hold(ProcessBound):
             claim.block = attempt
             outer = [each for each in entered.get() if each.running]
             entered.set((*outer, claim))
-            if outer and _waits_for_itself(claim, attempt, outer):
-                log.warning(
-                    "This block waits for %r inside a block that holds it. Locks are not reentrant.",
-                    claim.name,
-                    stack_info=True,
-                )
+            if outer and self._waits_for_itself(attempt, outer):
+                text = f"This block would wait for {claim.name!r} for ever, inside a block that holds it. Locks are not reentrant."  # noqa: E501
+                raise InvalidArgument(text, "ARGUMENT_INVALID")
         source.add(claim)
         return partial(source.until_decided, claim)
+
+    def _waits_for_itself(self, block: Block, outer: list[Claim]) -> bool:
+        claim = self._claim
+        rivals = [
+            each
+            for each in outer
+            if each.block
+            and each.block.thread == block.thread
+            and (each.block.task is block.task or not block.task)
+            and getattr(each.hold(), "_source", None) is self._source  # another client may have another namespace
+            and each.target == claim.target
+            and "key" not in (each.kind, claim.kind)
+            and not (each.request.get("shared") and claim.request.get("shared"))
+            and not each.whole  # the blocks of one candidate share its leadership
+            and each.check()
+        ]
+        return claim.wait is None and len(rivals) >= claim.request.get("permits", 1)
 
     def _outcome(self: Self) -> Self:
         claim = self._claim
@@ -303,7 +319,7 @@ class LockSet(Hold):
     @property
     def tokens(self) -> dict[str, int]:
         """The fencing token of each lock, by its name."""
-        return {name: int(token) for name, token in self._granted().grant["fencingTokens"].items()}
+        return dict(self._granted().tokens())
 
     @property
     def fences(self) -> list[Fence]:
@@ -322,19 +338,3 @@ def current_hold() -> Hold:
 def _is_refusal(error: SynodError) -> bool:
     ended_early = error.reason in ("CLIENT_CLOSED", "CANCELLED", "REPLACED", "DELETED")
     return not (ended_early or is_temporary(error) or isinstance(error, LockLost | LockTimeout))
-
-
-def _waits_for_itself(claim: Claim, block: Block, outer: list[Claim]) -> bool:
-    rivals = [
-        each
-        for each in outer
-        if each.block
-        and each.block.thread == block.thread
-        and (each.block.task is block.task or not each.block.task or not block.task)
-        and each.target == claim.target
-        and "key" not in (each.kind, claim.kind)
-        and not (each.request.get("shared") and claim.request.get("shared"))
-        and each.changes is not claim.changes  # the blocks of one candidate share its leadership
-        and each.check()
-    ]
-    return claim.wait != 0 and len(rivals) >= claim.request.get("permits", 1)

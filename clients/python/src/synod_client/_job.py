@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -41,6 +42,23 @@ class Run(Hold):
         """Whether somebody has triggered this run, for the present or for a past time."""
         return bool(self._claim.grant.get("triggered"))
 
+    def mark_finished(self) -> None:
+        """Says that all work is done. If the work then returns, the run has succeeded, even after its signal."""
+        self._claim.marked_finished = True
+
+
+class _Relay(asyncio.Future[None]):
+    """Ends with the task of a run. It passes a cancellation on to this task, and records it as the signal."""
+
+    def __init__(self, task: asyncio.Task[None], claim: Claim) -> None:
+        super().__init__()
+        self._task, self._claim, self.has_relayed = task, claim, False
+        task.add_done_callback(lambda _: self.set_result(None))
+
+    def cancel(self, msg: object = None) -> bool:
+        self.has_relayed = self._claim.cancelled = True
+        return self._task.cancel(msg)
+
 
 class Job:
     """Asks for one run after the other in the session of one process, and records how the work ended."""
@@ -73,7 +91,7 @@ class Job:
     async def run_all_async(self) -> None:
         for run in self._runs():
             try:
-                await self._work.perform_async(run)
+                await self._perform_async(run)
             except self._work.failures as error:
                 await run._claim.changes.wait_async(self._pause_after(run._claim, error))
 
@@ -85,8 +103,22 @@ class Job:
 
     async def run_due_async(self) -> bool:
         with self._unless_not_due() as run:
-            await self._work.perform_async(run)
+            await self._perform_async(run)
         return run._claim.granted
+
+    async def _perform_async(self, run: Run) -> None:
+        """The work has its own task, so that it cannot hide a cancellation of the job by catching it."""
+        task = asyncio.create_task(self._work.perform_async(run))
+        await (relay := _Relay(task, run._claim))
+        if not relay.has_relayed:
+            return task.result()
+        if not task.cancelled() and (error := task.exception()):
+            self._report_failure(run._claim, error)
+        raise asyncio.CancelledError
+
+    def _report_failure(self, claim: Claim, error: BaseException) -> None:
+        if claim.granted and not only_reports_signal(claim, error):
+            log.error("A run of the job %r ended with an exception.", self._name, exc_info=error)
 
     def _new_run(self, wait: float | None) -> Run:
         claim = Claim(self._name, self._request.message, wait)
@@ -116,7 +148,7 @@ class Job:
         finally:
             probe._leave(None)
         wait_until(lambda: claim.freed)
-        if (refusal := claim.error or claim.refusal) and not is_temporary(refusal):
+        if (refusal := claim.error or claim.refusal) and not is_temporary(refusal) and refusal.reason != "JOB_NOT_DUE":
             raise copy.copy(refusal)
 
     @contextmanager
@@ -131,8 +163,7 @@ class Job:
     def _pause_after(self, claim: Claim, error: BaseException) -> Callable[[], float]:
         """Reports an error, or raises it if the job can never run. Returns the wait before the next hold."""
         if claim.granted:
-            if not only_reports_signal(claim, error):
-                log.error("A run of the job %r ended with an exception.", self._name, exc_info=error)
+            self._report_failure(claim, error)
             return lambda: 0
         if not isinstance(error, SynodError):
             raise error  # from a signal handler

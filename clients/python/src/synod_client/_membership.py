@@ -283,7 +283,7 @@ class Membership:
         self._wait(lambda: deadline - now())
 
     def _await_blocks(self) -> None:
-        """Work that has not ended in the handover is treated like any block of a closed client."""
+        """Work that has not ended in the handover gets the signal of a loss, and keeps its shard until it ends."""
         claims = self._blocks.copy()
         for claim in claims:
             claim.end(
@@ -291,4 +291,4 @@ class Membership:
             )
             self._session.update(claim)
         for claim in claims:
-            claim.changes.wait(partial(self._session.until_idle, claim))
+            claim.changes.wait(partial(self._session.until_stopped, claim))

@@ -10,6 +10,7 @@ import atexit
 import itertools
 import math
 import os
+import threading
 import time
 import weakref
 from collections import deque
@@ -20,9 +21,11 @@ from typing import TYPE_CHECKING, Any
 
 from ._claim import Claim, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
-from ._sidecar import CALLS_MAX, RETRY_SECONDS, Message, Sidecar
+from ._retirement import Retirement
+from ._sidecar import CALLS_MAX, RETRY_SECONDS, SILENCE_SECONDS, Message, Sidecar
 from ._startup import PAUSE_SECONDS
 from ._stream import Stream
+from ._stuck import SignalledWork
 from ._turns import Turns
 from ._waiting import Changes, now, start_thread
 
@@ -34,11 +37,8 @@ if TYPE_CHECKING:
 _WAITERS_PER_NAME_MAX = 8
 # How long the answer of the sidecar may take after the limit of a wait, or after the last block of a closed client.
 _ANSWER_SECONDS = 1.5
-# Longer than the sidecar looks for a quorum before it reports that there is none.
-_SILENCE_SECONDS = 8
 # A new session waits for the disks of the members.
 _OPEN_SECONDS = 30
-_GROUP_TIMES = ("finishWithin", "settleAfter", "returnWithin")
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
@@ -65,6 +65,7 @@ class Session:
         self._claims: dict[Claim, None] = {}
         self._changed: deque[Claim] = deque()
         self._streams: set[Stream] = set()  # also those that were given up, until their sessions are closed
+        self._signalled = SignalledWork(sidecar, ttl, namespace)
         self._outage: SynodError | None = None
         # The mutex is written in C, also under gevent. It protects the fields below and the current stream.
         self._mutex: Any = _thread.RLock()
@@ -161,7 +162,7 @@ class Session:
 
     def until_freed(self, claim: Claim, since: float) -> float:
         """The seconds that a release may still wait for its confirmation."""
-        if claim.freed or not claim.guarantee or claim.blocks() or not self.can_answer():
+        if claim.freed or not claim.guarantee or claim.has_work() or not self.can_answer():
             return 0
         return min(claim.guarantee.left(), since + self.sidecar.timeout - now())
 
@@ -176,14 +177,24 @@ class Session:
         """Whether the connection has failed, or there is no quorum. Unlike in `outage`, silence does not count."""
         return self._outage is not None
 
+    def awaits_cluster(self) -> bool:
+        """Whether it is still in use, and has no guarantee."""
+        return not self._guaranteed and not self._is_over()
+
     def end_work(self) -> None:
         """Ends the jobs and leaves the groups as close() does, and waits for that. Other holds remain."""
-        claims = [claim for claim in self._claims.copy() if claim.is_assigned]
+        claims = [claim for claim in self._all_claims() if claim.is_assigned]
         for changes, seconds_left in itertools.chain(self._finish_work(), self._await_work(claims)):
             changes.wait(seconds_left)
 
+    def _all_claims(self) -> list[Claim]:
+        """Also those of streams that were given up, and lost ones whose work still runs."""
+        current = self._claims.copy()  # first, because a claim moves from here to the others
+        old = [each for stream in self._streams.copy() for each in stream.claims.copy().values()]
+        return list(dict.fromkeys([*current, *old, *self._signalled.claims()]))
+
     def _finish_work(self) -> Waits:
-        """Takes no further run or shard, and ends each current one when its time to finish has passed."""
+        """Takes no further run or shard, and signals each current one when its time to finish has passed."""
         self.stopping, began = True, now()
         claims = [claim for claim in self._claims.copy() if claim.is_assigned]
         for place in (claim for claim in claims if claim.kind == "group"):
@@ -191,55 +202,71 @@ class Session:
             self.update(place)
         for claim in sorted(claims, key=lambda claim: claim.finish_within if claim.granted else 0):
             if claim.granted and claim.finish_within:
-                yield claim.changes, partial(_until_stored, claim, began + claim.finish_within)
+                yield claim.changes, partial(_until_finished, claim, began + claim.finish_within)
             if claim.is_job and claim.running and not claim.ended:
                 log.warning("A run of the job %r is interrupted, because its client stops.", claim.name)
             claim.end(closed())
             self.update(claim)
 
     def _await_work(self, claims: list[Claim]) -> Waits:
+        is_exiting = not threading.main_thread().is_alive()  # then a forgotten release would never come
         for claim in claims:
-            yield claim.changes, partial(self.until_idle, claim)
-        deadline = now() + _SILENCE_SECONDS
+            if claim.blocks() or not is_exiting:
+                yield claim.changes, partial(self.until_stopped, claim)
+        deadline = now() + SILENCE_SECONDS
         for claim in claims:
-            if claim.is_job:
+            if claim.is_job and not claim.has_work():
                 yield claim.changes, partial(_until_stored, claim, deadline)
 
     def _close_and_wait(self) -> None:
         for changes, seconds_left in self.close(blocking=True):
             changes.wait(seconds_left)
 
-    def close(self, blocking: bool) -> Waits:
+    def close(self, blocking: bool, force: bool = False) -> Waits:
         """Signals all work, and then yields the waits of the caller. The thread does the rest."""
         self.stopping = True
-        if runs := [claim for claim in self._claims.copy() if claim.finish_within and claim.granted]:
+        runs = [claim for claim in self._claims.copy() if claim.finish_within and claim.granted and not claim.error]
+        if runs and not force:
             if not (self.can_answer() and may_wait_for(runs, blocking)):
                 start_thread("synod-close", self._close_and_wait)
                 return
             yield from self._finish_work()
         self.closed = True
         self.sidecar.startup.end(closed())
-        claims = [*self._claims.copy(), *(each for old in self._streams.copy() for each in old.claims.copy().values())]
+        claims = self._all_claims()
         for claim in claims:
             claim.check()
             claim.end(closed())
+        for claim in claims if force else ():
+            claim.forced = True
         for changes in [each.changes for each in claims] + [each.changes for each in self.locators.copy().values()]:
             changes.notify()
+        self._changed.extend(claims if force else ())
         self._wake()
         if self.can_answer() and may_wait_for(claims, blocking):
             yield from self._await_work(claims)
-            deadline = now() + _ANSWER_SECONDS
-            yield self.changes, lambda: deadline - now() if self._streams else 0
+            if not any(claim.has_work() for claim in claims):
+                deadline = now() + _ANSWER_SECONDS
+                yield self.changes, lambda: deadline - now() if self._streams else 0
+
+    def until_stopped(self, claim: Claim) -> float:
+        """The seconds that a caller still waits for the work of an ended claim. The claim itself has no limit."""
+        if self.inherited() or not claim.users():
+            return 0
+        return min(claim.ended_at + self.ttl - now(), self.ping_seconds)
 
     def until_idle(self, claim: Claim) -> float:
-        """The seconds that the work of an ended claim may still run. An interrupted block ends without a notice."""
-        if self.inherited() or (self.closed and not claim.blocks()):
+        """0 if an ended claim may be dropped, or else when to look again: an interrupted block ends without notice."""
+        if self.inherited():
             return 0
+        if claim.kind != "key":
+            return self.ping_seconds if claim.has_work() else 0
         if claim.is_registration:
-            return self._until_bound_again(claim, claim.ended_at)
-        return min(claim.kept_for(self.ttl), self.ping_seconds)
+            return self.until_bound_again(claim, claim.ended_at)
+        is_needed = claim.granted and not claim.released and not self.closed
+        return max(0.0, min(claim.ended_at + self.ttl - now(), self.ping_seconds)) if is_needed else 0
 
-    def _until_bound_again(self, claim: Claim, lost: float) -> float:
+    def until_bound_again(self, claim: Claim, lost: float) -> float:
         """A drop, or the end of its session, would delete the key. Time without a guarantee does not count."""
         if claim.released or self.closed:
             return 0
@@ -258,14 +285,13 @@ class Session:
     def _send(self, claim: Claim) -> bool:
         """Sends the message that is due for a claim, if any. It changes no other claim, since it may be interrupted."""
         stream = self._stream
+        if claim.is_job and not claim.granted and self._signalled.has_freed_run(claim.name):
+            claim.end(SynodError("Its previous run has lost its lock, but still works in this process.", "JOB_NOT_DUE"))
         if claim.ended:
             if not stream or claim.id not in stream.claims or claim.dropped or self.until_idle(claim):
                 return False
             claim.changes.notify()  # the signal comes first, also if end() was interrupted
-            drop: Message = {"id": claim.id}
-            if claim.is_job or claim.place:
-                drop |= {"outcome": claim.outcome, **(claim.report() if stream.has_job_control else {})}
-            stream.send({"drop": drop})
+            stream.send({"drop": {"id": claim.id, **(claim.report() if claim.is_job or claim.place else {})}})
             claim.dropped = True
             return not stream.unsent
         if claim.id or claim not in self._claims or (claim.place and claim.place.ended):
@@ -284,14 +310,11 @@ class Session:
             claim.refusal = SynodError(text, "CONNECTION_LIMIT")
             return False
         try:
-            stream.require_support(claim)
             request: Message = {**claim.request, "bearerToken": self.sidecar.token()}
         except SynodError as error:
             claim.end(error)
             return False
-        if claim.kind == "group" and not stream.has_group_times:
-            request["group"] = {key: each for key, each in request["group"].items() if key not in _GROUP_TIMES}
-        if claim.is_job and stream.has_job_control:
+        if claim.is_job:
             request["jobControl"] = True
         if claim.wait is not None:
             request["wait"] = f"{max(0.0, self.began(claim) + claim.wait - now()):.3f}s"
@@ -346,7 +369,7 @@ class Session:
                 for message in messages:
                     self._receive(stream, message)
                 if now() >= next_ping:
-                    limit = _SILENCE_SECONDS if stream.opened else _OPEN_SECONDS
+                    limit = SILENCE_SECONDS if stream.opened else _OPEN_SECONDS
                     silent = stream.unanswered_pings * self.ping_seconds >= limit
                     if silent and not any(claim.check() for claim in stream.claims.values()):
                         raise self.sidecar.unavailable("the connection is silent")
@@ -366,15 +389,9 @@ class Session:
     def _receive(self, stream: Stream, message: Message) -> None:
         if "error" in message:
             raise from_sidecar(message["error"])
-        if "opened" in message:
-            stream.has_jobs = message["opened"].get("jobs", False)
-            stream.has_job_control = message["opened"].get("jobControl", False)
-            stream.has_groups = message["opened"].get("groups", False)
-            stream.has_lock_sets = message["opened"].get("lockSets", False)
-            stream.has_bound_keys = message["opened"].get("boundKeys", False)
-            stream.has_group_times = message["opened"].get("groupTimes", False)
-            stream.number = int(message["opened"].get("sessionNumber", 0))
-            stream.opened, stream.key = True, int(message["opened"].get("sessionId", 0))
+        if opened := message.get("opened"):
+            stream.number, stream.key = int(opened["sessionNumber"]), int(opened["sessionId"])
+            stream.secret, stream.opened = opened["secret"], True
             self._sweep()
         elif pong := message.get("pong"):
             self._check_guarantee(stream)  # first, so that a late pong cannot revive a hold
@@ -452,6 +469,9 @@ class Session:
         if self.stopping and claim.is_assigned and not claim.granted:
             claim.end(closed())
         self._send(claim)
+        if (claim.ended or claim.moving or claim.cancelled) and not claim.watched and claim.users():
+            claim.watched = True
+            self._signalled.add(claim)
         if not claim.ended:
             if claim.is_assigned and claim.refusal and claim.refusal.reason in BUSY and not claim.reported_busy:
                 claim.reported_busy = True
@@ -468,7 +488,7 @@ class Session:
             if not (claim.place and claim.place.error):  # one line is enough for all shards of a replica
                 log.warning("%s", claim.error)
         if stream and claim.id in stream.claims:
-            if seconds := self.until_idle(claim):
+            if (claim.kind == "key" or not claim.freed) and (seconds := self.until_idle(claim)):
                 self._next_sweep = min(self._next_sweep, now() + seconds)
                 claim.changes.notify()
                 return
@@ -520,39 +540,15 @@ class Session:
             except RuntimeError:  # the process can have no further thread
                 self._retire(stream)
 
-    def _until_unneeded(self, stream: Stream, claim: Claim, given_up: float) -> float:
-        if claim.guarantee is stream.guarantee:
-            return self.until_idle(claim)
-        # The put of a registration had no answer, so it may have bound the key to this session.
-        is_decided = claim.granted or claim.ended or self.inherited()
-        return 0 if is_decided else self._until_bound_again(claim, given_up)
-
     def _retire(self, stream: Stream) -> None:
-        """Closes a session when its work has ended, so that nobody waits for its TTL."""
-        given_up = now()
-        for claim in stream.claims.values():
-            claim.changes.wait(partial(self._until_unneeded, stream, claim, given_up))
-        if self.inherited():
-            return
-        stream.send({"close": {}})
-        # A cluster that was down counts the TTL from its return.
-        expiry = now() + self.ttl
-        while stream.opened and now() < expiry and not self.inherited():
-            try:
-                if stream.key:
-                    request, deadline = {"sessionId": str(stream.key)}, now() + _SILENCE_SECONDS
-                    self.sidecar.call_now("SessionService/CloseSession", request, deadline, writes=True)
-                    break
-                stream.receive(stream.wait(expiry - now()))  # until the sidecar closes the connection
-            except SynodError as error:
-                if not stream.key or not (isinstance(error, ConnectionError) or error.reason in BUSY):
-                    break
-                if not self._guaranteed and not self._is_over():
-                    expiry = now() + self.ttl
-                time.sleep(RETRY_SECONDS)
+        Retirement(self, stream).run()
         stream.close()
         self._streams.discard(stream)
         self.changes.notify()
+
+
+def _until_finished(claim: Claim, deadline: float) -> float:
+    return 0 if claim.error else _until_stored(claim, deadline)
 
 
 def _until_stored(claim: Claim, deadline: float) -> float:

@@ -16,6 +16,8 @@ from ._waiting import Changes, now
 
 Message = dict[str, Any]
 RETRY_SECONDS = 0.1
+# Longer than the sidecar looks for a quorum before it reports that there is none.
+SILENCE_SECONDS = 8
 # The errors of a connection, and of an answer that is cut off or is not from a sidecar.
 _BROKEN = (OSError, HTTPException, ValueError)
 # All processes of a pod share the 128 open calls of the port.
@@ -24,6 +26,10 @@ CALLS_MAX = 16
 
 def encode(value: bytes) -> str:
     return b64encode(value).decode()
+
+
+def to_fence(name: str, token: int, kind: str) -> Message:
+    return {"kind": f"CLAIM_KIND_{kind.upper()}", "name": name, "fencingToken": token}
 
 
 class Sidecar:

@@ -1,5 +1,7 @@
 """One connection of the stream Hold, which is one session of the cluster. Sending never blocks."""
 
+from __future__ import annotations
+
 import json
 import selectors
 import socket
@@ -9,7 +11,6 @@ from ipaddress import ip_address
 from pathlib import Path
 
 from ._claim import Claim
-from ._errors import SynodError
 from ._guarantee import Guarantee
 from ._sidecar import Message, Sidecar, encode
 from ._waiting import now
@@ -23,14 +24,16 @@ _RESERVED_CLAIMS, _CROWD_MIN = 512, 32
 
 class Stream:
     def __init__(self, sidecar: Sidecar, ttl: float) -> None:
-        self._sidecar = sidecar
+        self._sidecar, self._ttl = sidecar, ttl
         self.guarantee = Guarantee(ttl)
         self.claims: dict[int, Claim] = {}
         self._crowds: defaultdict[object, set[Claim]] = defaultdict(set)  # claims that wait, and keys
-        self.opened = self.has_jobs = self.has_job_control = self.has_groups = False
-        self.has_lock_sets = self.has_bound_keys = self.has_group_times = False
+        self.opened = False
         self.number = 0
-        self.key = 0  # secret; a sidecar of 0.3.0 sends none
+        self.key, self.secret = 0, ""  # never log them
+        self._namespace = ""
+        self._witness: socket.socket | None = None
+        self._resumed: Stream | None = None  # the latest stream that has continued its session
         self.unanswered_pings = 0
         self.unsent = bytearray()
         self._unread = b""
@@ -51,13 +54,30 @@ class Stream:
             self._woken.close()
 
     def open(self, request: Message) -> None:
-        """Lets the sidecar see that no proxy lies between. It then frees the holds of a dead process early."""
+        self._namespace, self._witness = request["namespace"], _bind_witness(self._socket)
+        self.send({"open": request | self._own_socket(self._witness)})
+
+    def resume(self) -> Stream:
+        """Returns a further stream, which continues the session of this one."""
+        resumed = self._resumed = Stream(self._sidecar, self._ttl)
+        request = {"namespace": self._namespace, "resume": {"sessionId": str(self.key), "secret": self.secret}}
+        resumed.send({"open": request | resumed._own_socket(self._witness)})
+        return resumed
+
+    def _own_socket(self, witness: socket.socket | None) -> Message:
+        """Lets the sidecar see that no proxy lies between. It then frees the holds of a dead process early.
+
+        Without a witness, it names no socket, because a broken connection would count as the end of the process.
+        """
         host_name = ""
         with suppress(OSError):
             host_name = Path("/proc/sys/kernel/hostname").read_text().strip()
-        ip, port = self._socket.getsockname()[:2]
-        own = {"hostName": host_name, "ip": encode(ip_address(ip).packed), "port": port}
-        self.send({"open": {**request, "socket": own}})
+        with suppress(OSError):
+            ip, port = self._socket.getsockname()[:2]
+            if witness and (bound := witness.getsockname())[0] == ip:
+                address = {"ip": encode(ip_address(ip).packed), "port": port, "witnessPort": bound[1]}
+                return {"socket": {"hostName": host_name, **address}}
+        return {}
 
     def has_room_for(self, claim: Claim) -> bool:
         is_crowd = len(self._crowd_of(claim)) >= _CROWD_MIN
@@ -79,23 +99,9 @@ class Stream:
     def _crowd_of(self, claim: Claim) -> set[Claim]:
         return self._crowds[claim.kind, claim.wait == 0]
 
-    def require_support(self, claim: Claim) -> None:
-        """An older sidecar would end the stream, or ignore a setting."""
-        if claim.is_job and not self.has_jobs:
-            raise SynodError("The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED")
-        if claim.is_job and not self.has_job_control and {"timeLimit", "retries"} & claim.request["job"].keys():
-            text = "The sidecar is too old for time_limit and retries. Upgrade it to 0.5.0 or later."
-            raise SynodError(text, "UNIMPLEMENTED")
-        if claim.kind == "group" and not self.has_groups:
-            raise SynodError("The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED")
-        if claim.kind == "locks" and not self.has_lock_sets:
-            raise SynodError("The sidecar is too old for lock_all. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
-        if claim.kind == "key" and not self.has_bound_keys:
-            raise SynodError("The sidecar is too old for bound keys. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED")
-
-    def ping(self) -> None:
+    def ping(self, kept_tokens: list[int] | None = None) -> None:
         self.unanswered_pings += 1
-        self.send({"ping": {"sequence": self.guarantee.ping()}})
+        self.send({"ping": {"sequence": self.guarantee.ping(), **({"keptTokens": kept_tokens} if kept_tokens else {})}})
 
     def send(self, message: Message) -> None:
         line = json.dumps(message).encode() + b"\n"
@@ -129,11 +135,34 @@ class Stream:
         except (OSError, ValueError) as cause:
             raise self._sidecar.unavailable(cause) from cause
 
-    def close(self) -> None:
-        """The sidecar frees all holds soon after the last process has done this."""
+    def disconnect(self) -> None:
+        """The witness stays open, so the session keeps its holds."""
         for each in (self._selector, self._socket):
             with suppress(OSError):
                 each.close()
+
+    def close(self) -> None:
+        """The sidecar frees all holds soon after the last process has done this."""
+        self.disconnect()
+        if self._resumed:
+            self._resumed.disconnect()
+        if self._witness:
+            with suppress(OSError):
+                self._witness.close()
+
+
+def _bind_witness(connection: socket.socket) -> socket.socket | None:
+    """Returns a socket that carries no data. While it is open, the sidecar knows that this process lives."""
+    with suppress(OSError):
+        ip = connection.getsockname()[0]
+        if ip_address(ip).is_loopback:
+            witness = socket.socket(connection.family, socket.SOCK_DGRAM)
+            try:
+                witness.bind((ip, 0))
+                return witness
+            except OSError:
+                witness.close()
+    return None
 
 
 def _write(target: socket.socket, data: bytes | bytearray) -> int:

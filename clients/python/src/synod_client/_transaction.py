@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from base64 import b64decode
 from dataclasses import dataclass, field
-from typing import Literal, NamedTuple, overload
+from typing import Literal, NamedTuple
 
-from ._arguments import checked_key, checked_number, require, stored_value
-from ._guards import ABSENT, deprecated, warn_at_caller
+from ._arguments import ABSENT, checked_key, checked_number, require, stored_value
 from ._hold import Hold
 from ._sidecar import Message
 
@@ -112,25 +111,14 @@ class Operation:
 
     _message: Message = field(repr=False)  # it may have the secret key of a session
 
-    @overload
     @staticmethod
-    def put(key: str, value: bytes | str, *, bound_to: Hold = ...) -> Operation: ...
-    @overload
-    @staticmethod
-    @deprecated("With None, the key is not bound. Pass a hold, or leave bound_to out.")
-    def put(key: str, value: bytes | str, *, bound_to: Hold | None) -> Operation: ...
-    @staticmethod
-    def put(key: str, value: bytes | str, *, bound_to: Hold | None = ABSENT) -> Operation:
+    def put(key: str, value: bytes | str, *, bound_to: Hold = ABSENT) -> Operation:
         """Sets a value. With `bound_to`, the key is deleted when the session of that hold ends."""
         put = {"key": checked_key(key), "value": stored_value(value)}
-        if bound_to is None:
-            warn_at_caller("bound_to is None, so the key outlasts the session. Pass a hold, or leave the option out.")
-        elif bound_to is not ABSENT:
-            require(isinstance(bound_to, Hold), f"bound_to is {bound_to!r:.80}; use a hold")
+        if bound_to is not ABSENT:
+            require(isinstance(bound_to, Hold), f"bound_to is {bound_to!r:.80}; use a hold, or leave the option out")
             bound_to.ensure_held()
-            session_key = (bound_to._claim.whole or bound_to._claim).session_key
-            require(session_key != 0, "The sidecar is too old for bound_to. Upgrade it.", "UNIMPLEMENTED")
-            put["boundSessionId"] = str(session_key)
+            put["boundSessionId"] = str((bound_to._claim.whole or bound_to._claim).session_key)
         return Operation({"put": put})
 
     @staticmethod

@@ -3,10 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import inspect
 import random
+import sys
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
+from concurrent.futures import Future
 from contextlib import contextmanager
+from contextvars import Context, ContextVar
 from functools import partial
 from typing import Any
 
@@ -25,6 +29,38 @@ Update = Callable[[bytes | None], bytes | str]
 # The range of the longest pause between two attempts.
 _PAUSE_SECONDS_MIN, _PAUSE_SECONDS_MAX = 0.01, 0.25
 _random = random.SystemRandom()  # leaves the sequence of the application alone
+
+
+class _Scope:
+    """One call of the function of an update. The tasks that this function starts inherit it."""
+
+    def __init__(self, session: Session) -> None:
+        self.session, self.is_open = session, False
+
+    def __enter__(self) -> _Scope:
+        _scopes.set((*(each for each in _scopes.get() if each.is_open), self))
+        self.is_open = True
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.is_open = False
+
+    def has_tasks(self) -> bool:
+        """Whether the function has started a task that has not ended."""
+        try:
+            tasks = asyncio.all_tasks() - {asyncio.current_task()}
+        except RuntimeError:  # this thread runs no event loop
+            return False
+        return any(self in _context_of(task).get(_scopes, ()) for task in tasks)
+
+
+_scopes: ContextVar[tuple[_Scope, ...]] = ContextVar("synod_scopes", default=())
+
+
+def _context_of(task: asyncio.Task[Any]) -> Context:
+    if sys.version_info >= (3, 12):
+        return task.get_context()
+    return next((each for each in gc.get_referents(task) if isinstance(each, Context)), Context())
 
 
 class _Again(Exception):
@@ -107,6 +143,9 @@ class _Attempts:
                 raise
             self._write.sent = False
             raise _Again(error) from None
+
+    def scope(self) -> _Scope:
+        return _Scope(self._session)
 
     @property
     def is_fenced(self) -> bool:
@@ -196,10 +235,12 @@ class _Writes(ProcessBound):
         return value.data if (value := self._read[key]) else None
 
     async def _run(self, function: Callable[[Any], Any]) -> Any:
+        references = sys.getrefcount(self)
         try:
-            result = function(self)
-            if inspect.isawaitable(result) and not self._attempts.caller.blocking:
-                result = await result
+            with self._attempts.scope() as scope:
+                result = function(self)
+                if inspect.isawaitable(result) and not self._attempts.caller.blocking:
+                    result = await result
         except Exception:
             self._restart_if_compacted()
             raise
@@ -210,6 +251,9 @@ class _Writes(ProcessBound):
             raise self._failures[0]
         _refuse_unfinished(result, "use a def with transact(), or an async def with transact_async()")
         require(not self._reads, "The function returned before a read had ended. Await each tx.get().")
+        # A task that never got the transaction cannot use it.
+        if sys.getrefcount(self) > references:
+            require(not scope.has_tasks(), "The function returned while its tasks could still use tx. Await them.")
         if self._written or self._attempts.is_fenced:
             await self._commit()
         return result
@@ -249,7 +293,8 @@ async def update(caller: Caller, key: str, change: Update, fences: Fences) -> Va
 
     async def attempt(attempts: _Attempts) -> Value:
         current, _ = await attempts.read(key)
-        result = change(current.data if current else None)
+        with attempts.scope():
+            result = change(current.data if current else None)
         _refuse_unfinished(result, "use a def that returns bytes or str")
         data = checked_bytes(result)
         request = {"key": key, "value": stored_value(data), "ifModRevision": current.revision if current else 0}
@@ -269,12 +314,15 @@ async def _repeat(
 ) -> Result:
     with Write(fences) as write:
         fences.message()  # a hold that is lost needs no turn
-        return await _Attempts(caller, await caller.session(), fences, write).run(attempt, keys)
+        session = await caller.session()
+        text = "This update is inside the function of another one, which may be repeated or store nothing. Use one transact() for all keys."  # noqa: E501
+        require(not any(each.is_open and each.session is session for each in _scopes.get()), text)
+        return await _Attempts(caller, session, fences, write).run(attempt, keys)
 
 
 def _refuse_unfinished(result: object, advice: str) -> None:
     if inspect.iscoroutine(result):
         result.close()
-    elif not isinstance(result, Generator | AsyncGenerator):
+    elif not isinstance(result, Generator | AsyncGenerator | Future | asyncio.Future):
         return
     raise InvalidArgument(f"the function returns a {type(result).__name__}; {advice}", "ARGUMENT_INVALID")

@@ -12,7 +12,7 @@ from ._bound_key import BoundKey
 from ._cache import Cache, OnChange
 from ._calls import Async, Caller, Calls, call_began, run_blocking, takes_arguments_at_once
 from ._claim import Claim
-from ._errors import RevisionCompacted, SynodError, log
+from ._errors import RevisionCompacted, SynodError
 from ._registration import Binder, Registration
 from ._sidecar import Message
 from ._transaction import Batch, Change, Listing, to_change, to_entry
@@ -79,17 +79,15 @@ class ValueCalls(Calls):
         """Yields each change under a prefix once and in order, also after an outage, until the client is closed.
 
         After `list_values()`, pass its revision + 1. With 0, it begins when the loop does. It raises RevisionCompacted
-        if the cluster no longer has the next changes.
+        if the cluster no longer has the next changes, and fails with the reason REVISION_FUTURE if `from_revision` is
+        later than the next revision of the cluster.
         """
-        with closing(states(self._batches(prefix, from_revision, allows_future=True), None)) as batches:
+        with closing(states(self._batches(prefix, from_revision), None)) as batches:
             for batch in batches:
                 yield from batch.changes
 
     def batches(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Batch, None, None]:
-        """Like `changes()`, with one item for each revision, so that the loop never sees half a transaction.
-
-        It fails with the reason REVISION_FUTURE if `from_revision` is later than the next revision of the cluster.
-        """
+        """Like `changes()`, with one item for each revision, so that the loop never sees half a transaction."""
         yield from states(self._batches(prefix, from_revision), None)
 
     async def get_async(self, key: str, *, at_revision: int = 0) -> Value | None:
@@ -127,7 +125,7 @@ class ValueCalls(Calls):
 
     def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change, None]:
         """Like `changes()`, for `async for`."""
-        return _each_change(states_async(self._batches(prefix, from_revision, allows_future=True), None))
+        return _each_change(states_async(self._batches(prefix, from_revision), None))
 
     def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch, None]:
         """Like `batches()`, for `async for`."""
@@ -151,11 +149,11 @@ class ValueCalls(Calls):
             if not (token := page["nextPageToken"]):
                 return
 
-    def _batches(self, prefix: str, from_revision: int, allows_future: bool = False) -> Progress[Batch]:
-        position, cluster, has_warned = checked_number("from_revision", from_revision), "", False
+    def _batches(self, prefix: str, from_revision: int) -> Progress[Batch]:
+        position, cluster = checked_number("from_revision", from_revision), ""
 
         def read(messages: Iterator[Message]) -> Steps[Batch]:
-            nonlocal position, cluster, has_warned
+            nonlocal position, cluster
             for message in messages:
                 found = message.get("created", {}).get("clusterId")
                 if found and cluster and found != cluster:
@@ -167,12 +165,9 @@ class ValueCalls(Calls):
                 reached = int(message["revision"])
                 if not (position and "created" in message):  # this message does not say that anything was sent
                     position = max(position, reached + 1)
-                elif reached < position - 1 and not has_warned:
+                elif reached < position - 1:
                     text = f"The changes of {prefix!r} start at revision {position}, but the cluster is only at {reached}, so those in between would be skipped. If the cluster was created again, list the values again."  # noqa: E501
-                    if not allows_future:
-                        raise SynodError(text, "REVISION_FUTURE")
-                    has_warned = True
-                    log.warning("%s", text)
+                    raise SynodError(text, "REVISION_FUTURE")
                 changes = map(to_change, message.get("changes", {}).get("events", ()))
                 yield [Batch(revision, list(same)) for revision, same in groupby(changes, lambda each: each.revision)]
 

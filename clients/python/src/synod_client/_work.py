@@ -67,13 +67,14 @@ class Work(Generic[Granted]):
         try:
             yield
         except BaseException as error:
-            if hold.held:
+            if hold.held and not claim.cancelled:
                 claim.failure = first_line(error)
                 if isinstance(error, self.failures):
                     claim.outcome = FAILED
                 claim.cancelled = isinstance(error, asyncio.CancelledError | KeyboardInterrupt)
             raise
-        claim.outcome = SUCCEEDED
+        if not claim.is_job or claim.marked_finished or (hold.held and not claim.cancelled):
+            claim.outcome = SUCCEEDED
 
 
 def only_reports_signal(claim: Claim, error: BaseException) -> bool:

@@ -1,15 +1,14 @@
-"""The calls of a client that write values. Their overloads let type checkers find a guard that may be None."""
+"""The calls of a client that write values."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
-from typing import Generic, overload
+from typing import Generic
 
-from ._arguments import checked_digits, checked_key, checked_list, require, stored_value
+from ._arguments import ABSENT, checked_key, checked_list, checked_number, require, stored_value
 from ._calls import Async, Caller, Calls, Result, run_blocking, takes_arguments_at_once
 from ._fences import Fences, WhileHeld, Write
-from ._guards import ABSENT, deprecated, warn_at_caller
 from ._sidecar import Message
 from ._transaction import CommitResult, Condition, Operation, to_commit_result
 from ._update import AsyncTransaction, Transaction, Update, transact, update
@@ -24,16 +23,7 @@ class _Request(Generic[Result]):
 
 
 class WriteCalls(Calls):
-    @overload
-    def put(self, key: str, value: bytes | str, *, if_revision: int = ..., while_held: WhileHeld = ...) -> int: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def put(
-        self, key: str, value: bytes | str, *, if_revision: int | None = ..., while_held: WhileHeld | None = ...
-    ) -> int: ...
-    def put(
-        self, key: str, value: bytes | str, *, if_revision: int | None = ABSENT, while_held: WhileHeld | None = ABSENT
-    ) -> int:
+    def put(self, key: str, value: bytes | str, *, if_revision: int = ABSENT, while_held: WhileHeld = ABSENT) -> int:
         """Stores a value and returns its revision.
 
         With `if_revision`, the key must have this revision (0: it must not exist), or the reason of the error is
@@ -42,90 +32,38 @@ class WriteCalls(Calls):
         """
         return self._write(_put(key, value, if_revision), while_held)
 
-    @overload
-    def put_async(
-        self, key: str, value: bytes | str, *, if_revision: int = ..., while_held: WhileHeld = ...
-    ) -> Async[int]: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def put_async(
-        self, key: str, value: bytes | str, *, if_revision: int | None = ..., while_held: WhileHeld | None = ...
-    ) -> Async[int]: ...
     @takes_arguments_at_once
     def put_async(
-        self, key: str, value: bytes | str, *, if_revision: int | None = ABSENT, while_held: WhileHeld | None = ABSENT
+        self, key: str, value: bytes | str, *, if_revision: int = ABSENT, while_held: WhileHeld = ABSENT
     ) -> Async[int]:
         """Like `put()`. If the task is cancelled, the write may still take effect."""
         return self._write_async(_put(key, value, if_revision), while_held)
 
-    @overload
-    def delete(self, key: str, *, if_revision: int = ..., while_held: WhileHeld = ...) -> bool: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def delete(self, key: str, *, if_revision: int | None = ..., while_held: WhileHeld | None = ...) -> bool: ...
-    def delete(self, key: str, *, if_revision: int | None = ABSENT, while_held: WhileHeld | None = ABSENT) -> bool:
+    def delete(self, key: str, *, if_revision: int = ABSENT, while_held: WhileHeld = ABSENT) -> bool:
         """Deletes a key, under the same conditions as `put()`. Returns whether it existed."""
         return self._write(_delete(key, if_revision), while_held)
 
-    @overload
-    def delete_async(self, key: str, *, if_revision: int = ..., while_held: WhileHeld = ...) -> Async[bool]: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def delete_async(
-        self, key: str, *, if_revision: int | None = ..., while_held: WhileHeld | None = ...
-    ) -> Async[bool]: ...
     @takes_arguments_at_once
-    def delete_async(
-        self, key: str, *, if_revision: int | None = ABSENT, while_held: WhileHeld | None = ABSENT
-    ) -> Async[bool]:
+    def delete_async(self, key: str, *, if_revision: int = ABSENT, while_held: WhileHeld = ABSENT) -> Async[bool]:
         """Like `delete()`. If the task is cancelled, the write may still take effect."""
         return self._write_async(_delete(key, if_revision), while_held)
 
-    @overload
-    def delete_prefix(self, prefix: str, *, while_held: WhileHeld = ...) -> int: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def delete_prefix(self, prefix: str, *, while_held: WhileHeld | None = ...) -> int: ...
-    def delete_prefix(self, prefix: str, *, while_held: WhileHeld | None = ABSENT) -> int:
+    def delete_prefix(self, prefix: str, *, while_held: WhileHeld = ABSENT) -> int:
         """Deletes all keys under a prefix at one revision, and returns their number."""
         return self._write(_delete_prefix(prefix), while_held)
 
-    @overload
-    def delete_prefix_async(self, prefix: str, *, while_held: WhileHeld = ...) -> Async[int]: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def delete_prefix_async(self, prefix: str, *, while_held: WhileHeld | None = ...) -> Async[int]: ...
     @takes_arguments_at_once
-    def delete_prefix_async(self, prefix: str, *, while_held: WhileHeld | None = ABSENT) -> Async[int]:
+    def delete_prefix_async(self, prefix: str, *, while_held: WhileHeld = ABSENT) -> Async[int]:
         """Like `delete_prefix()`. If the task is cancelled, the write may still take effect."""
         return self._write_async(_delete_prefix(prefix), while_held)
 
-    @overload
-    def commit(
-        self,
-        *,
-        when: Iterable[Condition] = ...,
-        then: Iterable[Operation] = ...,
-        otherwise: Iterable[Operation] = ...,
-        while_held: WhileHeld = ...,
-    ) -> CommitResult: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def commit(
-        self,
-        *,
-        when: Iterable[Condition] = ...,
-        then: Iterable[Operation] = ...,
-        otherwise: Iterable[Operation] = ...,
-        while_held: WhileHeld | None = ...,
-    ) -> CommitResult: ...
     def commit(
         self,
         *,
         when: Iterable[Condition] = ABSENT,
         then: Iterable[Operation] = (),
         otherwise: Iterable[Operation] = (),
-        while_held: WhileHeld | None = ABSENT,
+        while_held: WhileHeld = ABSENT,
     ) -> CommitResult:
         """Runs a transaction at one revision: `then` if all conditions are true, and else `otherwise`.
 
@@ -133,25 +71,6 @@ class WriteCalls(Calls):
         """
         return self._write(_commit(when, then, otherwise), while_held)
 
-    @overload
-    def commit_async(
-        self,
-        *,
-        when: Iterable[Condition] = ...,
-        then: Iterable[Operation] = ...,
-        otherwise: Iterable[Operation] = ...,
-        while_held: WhileHeld = ...,
-    ) -> Async[CommitResult]: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def commit_async(
-        self,
-        *,
-        when: Iterable[Condition] = ...,
-        then: Iterable[Operation] = ...,
-        otherwise: Iterable[Operation] = ...,
-        while_held: WhileHeld | None = ...,
-    ) -> Async[CommitResult]: ...
     @takes_arguments_at_once
     def commit_async(
         self,
@@ -159,40 +78,31 @@ class WriteCalls(Calls):
         when: Iterable[Condition] = ABSENT,
         then: Iterable[Operation] = (),
         otherwise: Iterable[Operation] = (),
-        while_held: WhileHeld | None = ABSENT,
+        while_held: WhileHeld = ABSENT,
     ) -> Async[CommitResult]:
         """Like `commit()`. If the task is cancelled, the transaction may still take effect."""
         return self._write_async(_commit(when, then, otherwise), while_held)
 
-    @overload
-    def update(self, key: str, change: Update, *, while_held: WhileHeld = ...) -> Value: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def update(self, key: str, change: Update, *, while_held: WhileHeld | None = ...) -> Value: ...
-    def update(self, key: str, change: Update, *, while_held: WhileHeld | None = ABSENT) -> Value:
+    def update(self, key: str, change: Update, *, while_held: WhileHeld = ABSENT) -> Value:
         """Stores the result of `change` for the bytes of a key, or for None if it does not exist, and returns it.
 
         If somebody changes the key meanwhile, it starts again after a pause, so `change` may be called several times.
         After the timeout, the reason of the error is REVISION_MISMATCH. At most one result is stored, and after an
         error none, unless the error has `maybe_applied`. The updates of one key in this client take turns.
         """
-        return run_blocking(update(Caller(self, blocking=True), key, change, Fences(while_held, may_be_empty=True)))
+        return run_blocking(update(Caller(self, blocking=True), key, change, Fences(while_held)))
 
-    @overload
-    def update_async(self, key: str, change: Update, *, while_held: WhileHeld = ...) -> Async[Value]: ...
-    @overload
-    @deprecated("None guards nothing. Pass a guard, such as the candidate itself, or leave the option out.")
-    def update_async(self, key: str, change: Update, *, while_held: WhileHeld | None = ...) -> Async[Value]: ...
     @takes_arguments_at_once
-    def update_async(self, key: str, change: Update, *, while_held: WhileHeld | None = ABSENT) -> Async[Value]:
+    def update_async(self, key: str, change: Update, *, while_held: WhileHeld = ABSENT) -> Async[Value]:
         """Like `update()`, with a `def` that runs on the event loop. If the task is cancelled, it may take effect."""
-        return update(Caller(self, blocking=False), key, change, Fences(while_held, may_be_empty=True))
+        return update(Caller(self, blocking=False), key, change, Fences(while_held))
 
     def transact(self, function: Callable[[Transaction], Result], *, while_held: WhileHeld = ABSENT) -> Result:
         """Updates several keys at once, and returns the result of `function`, which reads and writes through `tx`.
 
         Its writes are stored together if no key that it has read was changed meanwhile. Otherwise it starts again, as
-        in `update()`. Nothing is stored if the function raises, or if a call of `tx` has failed.
+        in `update()`. Nothing is stored if the function raises, if a call of `tx` has failed, or if it returns
+        before its tasks that use `tx` have ended. The function must not call `update()` or `transact()`.
         """
         result: Result = run_blocking(transact(Caller(self, blocking=True), function, Fences(while_held)))
         return result
@@ -205,10 +115,10 @@ class WriteCalls(Calls):
         return transact(Caller(self, blocking=False), function, Fences(while_held))
 
     def _write(self, request: _Request[Result], while_held: object) -> Result:
-        return run_blocking(_send(Caller(self, blocking=True), request, Fences(while_held, may_be_empty=True)))
+        return run_blocking(_send(Caller(self, blocking=True), request, Fences(while_held)))
 
     def _write_async(self, request: _Request[Result], while_held: object) -> Async[Result]:
-        return _send(Caller(self, blocking=False), request, Fences(while_held, may_be_empty=True))
+        return _send(Caller(self, blocking=False), request, Fences(while_held))
 
 
 async def _send(caller: Caller, request: _Request[Result], fences: Fences) -> Result:
@@ -218,12 +128,12 @@ async def _send(caller: Caller, request: _Request[Result], fences: Fences) -> Re
         return request.to_result(await caller.call(request.method, message, writes=True))
 
 
-def _put(key: str, value: bytes | str, if_revision: int | None) -> _Request[int]:
+def _put(key: str, value: bytes | str, if_revision: int) -> _Request[int]:
     message = {"key": checked_key(key), "value": stored_value(value), **_required_revision(if_revision)}
     return _Request("ValueService/PutValue", message, lambda answer: int(answer["revision"]))
 
 
-def _delete(key: str, if_revision: int | None) -> _Request[bool]:
+def _delete(key: str, if_revision: int) -> _Request[bool]:
     message = {"key": checked_key(key), **_required_revision(if_revision)}
     return _Request("ValueService/DeleteValue", message, lambda answer: bool(answer["deleted"]))
 
@@ -239,8 +149,8 @@ def _commit(when: object, then: object, otherwise: object) -> _Request[CommitRes
         "success": _messages("then", then, Operation),
         "failure": _messages("otherwise", otherwise, Operation),
     }
-    if when is not ABSENT and not message["compares"]:
-        warn_at_caller("when is empty, so the transaction always succeeds. Pass a condition, or leave the option out.")
+    text = "when is empty, so the transaction would always succeed. Pass a condition, or leave the option out."
+    require(when is ABSENT or bool(message["compares"]), text)
     return _Request("ValueService/Commit", message, to_commit_result)
 
 
@@ -252,8 +162,7 @@ def _messages(name: str, given: object, kind: type[Condition | Operation]) -> li
     return [each._message for each in items]
 
 
-def _required_revision(revision: int | None) -> Message:
-    if revision is None:
-        text = "if_revision is None, so the write has no condition. Pass 0 if the key must not exist, or leave the option out."  # noqa: E501
-        warn_at_caller(text)
-    return {} if revision is None or revision is ABSENT else {"ifModRevision": checked_digits("if_revision", revision)}
+def _required_revision(revision: int) -> Message:
+    text = "if_revision is None, so the write would have no condition. Pass 0 if the key must not exist, or leave the option out."  # noqa: E501
+    require(revision is not None, text)
+    return {} if revision is ABSENT else {"ifModRevision": checked_number("if_revision", revision)}

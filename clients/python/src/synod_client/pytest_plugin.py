@@ -33,5 +33,6 @@ def synod(synod_sidecar: dict[str, str], monkeypatch: pytest.MonkeyPatch) -> Ite
     monkeypatch.setenv("SYNOD_HTTP_ENDPOINT", synod_sidecar["httpEndpoint"])
     monkeypatch.setenv("SYNOD_NAMESPACE", f"test-{uuid.uuid4().hex[:12]}")
     monkeypatch.delenv("SYNOD_TOKEN_FILE", raising=False)
-    with Client() as client:
-        yield client
+    client = Client()
+    yield client
+    client.close(force=True)
