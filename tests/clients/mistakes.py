@@ -43,7 +43,7 @@ class Row:
     def is_as_expected(self) -> bool:
         if self.outcome == "silent":
             return self.verdict != "mistake"
-        return self.verdict != "right" and self.outcome in ("not compiled", "error", "warning")
+        return self.verdict != "right" and self.outcome in ("not compiled", "error")
 
 
 class Table:

@@ -9,6 +9,7 @@ import time
 from pathlib import Path
 
 import bench
+import endings
 import example
 import jobs
 import locations
@@ -74,6 +75,13 @@ class Run:
         for step in filter(None, steps):
             await asyncio.gather(self.cluster.heal(), *(driver.start() for driver in self.holders + self.rivals))
             await asyncio.gather(*map(self._scenario, step))
+
+    async def endings(self) -> None:
+        await asyncio.gather(*(driver.start() for driver in self.holders))
+        cases, server = await endings.prepare(self.cluster, self.holders)
+        await asyncio.gather(*(self.report(title, case.run()) for title, case in cases.items()))
+        self.cluster.remove_agents(*endings.AGENTS.values())
+        server.close()
 
     async def jobs(self):
         round_ = Round()
@@ -145,7 +153,7 @@ class Run:
         trials = {
             each.name: mistakes.Trial(self.cluster, each) for each in self._programs("mistakes") if not each.suffix
         }
-        await asyncio.gather(*(self.report(f"{name}: no mistake is silent", trials[name].run()) for name in trials))
+        await asyncio.gather(*(self.report(f"{name}: each mistake is an error", trials[name].run()) for name in trials))
 
     async def restarts(self) -> None:
         turns = asyncio.Semaphore(os.cpu_count())

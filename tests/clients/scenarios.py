@@ -276,15 +276,12 @@ async def _crowd(c: Contest, calls: int, writes: int) -> tuple[Command, Command,
 
 
 async def lost_under_work(c: Contest) -> None:
-    """after a loss, a block keeps its claim until it ends, but not for ever"""
-    client, block, waiting = await c.begin(6, proxied=True, block=True)
-    await c.work(client, "endless")
-    behind_endless = await c.enqueue(await c.rival(), "endless")
+    """after a loss, a block keeps its claim until it ends"""
+    _, block, waiting = await c.begin(6, proxied=True, block=True)
     c.proxy.answers.clear()  # the heartbeats still arrive, so the session lives
     await is_signalled(block)
     c.proxy.flow()
     await stays_out(c, block, waiting)
-    await behind_endless.wait("held")
 
 
 async def silent(c: Contest) -> None:
