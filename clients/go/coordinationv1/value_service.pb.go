@@ -103,7 +103,9 @@ type GetValueResponse struct {
 	// Unset if the key does not exist.
 	Value *KeyValue `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
 	// The revision at which the state was read.
-	Revision      int64 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
+	Revision int64 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
+	// Only for the record of a job: the member's time of day, in milliseconds since 1970.
+	MemberMillis  int64 `protobuf:"varint,4,opt,name=member_millis,json=memberMillis,proto3" json:"member_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -155,6 +157,13 @@ func (x *GetValueResponse) GetValue() *KeyValue {
 func (x *GetValueResponse) GetRevision() int64 {
 	if x != nil {
 		return x.Revision
+	}
+	return 0
+}
+
+func (x *GetValueResponse) GetMemberMillis() int64 {
+	if x != nil {
+		return x.MemberMillis
 	}
 	return 0
 }
@@ -1371,11 +1380,12 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x1f\n" +
 	"\vat_revision\x18\x03 \x01(\x03R\n" +
 	"atRevision\x126\n" +
-	"\x04read\x18\x04 \x01(\v2\".synod.coordination.v1.ReadOptionsR\x04read\"{\n" +
+	"\x04read\x18\x04 \x01(\v2\".synod.coordination.v1.ReadOptionsR\x04read\"\xa0\x01\n" +
 	"\x10GetValueResponse\x12\x14\n" +
 	"\x05found\x18\x01 \x01(\bR\x05found\x125\n" +
 	"\x05value\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyValueR\x05value\x12\x1a\n" +
-	"\brevision\x18\x03 \x01(\x03R\brevision\"\x9a\x02\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision\x12#\n" +
+	"\rmember_millis\x18\x04 \x01(\x03R\fmemberMillis\"\x9a\x02\n" +
 	"\x11ListValuesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x125\n" +
 	"\x05range\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyRangeR\x05range\x12\x1b\n" +

@@ -310,8 +310,9 @@ public final class JobClaim {
             return;
         }
         jobExists = record.exists();
-        var client =
-                new JobRecord.Client(settings, identity, token, owner.nowMillis(), begunMillis, isLimited());
+        long nowMillis = owner.nowMillis();
+        var client = new JobRecord.Client(settings, identity, token, nowMillis,
+                Math.min(begunMillis, nowMillis), isLimited());
         if (record.runningWith(token) == null) {
             waited = record.requests().trigger();
         }

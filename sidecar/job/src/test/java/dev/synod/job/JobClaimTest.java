@@ -462,8 +462,21 @@ final class JobClaimTest {
     }
 
     @Test
-    void aClockThatStaysFarAheadBlocksTheJobUntilItIsDeleted() {
+    void anAgentWhoseClockIsFarAheadUsesTheTimeOfItsMember() {
+        Replica wrong = job.add("@hourly");
+        wrong.skewSeconds = 86_400;
+        wrong.loop();
+
+        job.pass(2 * 3_600 + 1);
+
+        assertThat(job.started()).containsExactly(3_600L, 7_200L);
+        assertThat(state()).isEqualTo(State.OK);
+    }
+
+    @Test
+    void aMemberWhoseClockStaysFarAheadBlocksTheJobUntilItIsDeleted() {
         Replica wrong = job.add("@hourly").loop();
+        wrong.isMember = true;
         job.pass(1);
         wrong.skewSeconds = 86_400;
         job.pass(70);

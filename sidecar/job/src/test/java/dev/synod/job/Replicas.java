@@ -162,6 +162,8 @@ final class Replicas {
         final List<CallError> delays = new ArrayList<>();
         final List<CallError> doubts = new ArrayList<>();
         long skewSeconds;
+        /** Whether its sidecar is a member, which has no other clock to compare with. */
+        boolean isMember;
         boolean isFrozen;
         /** How the runs of its loop end. */
         Run.Outcome result = Run.Outcome.SUCCEEDED;
@@ -236,6 +238,7 @@ final class Replicas {
         public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
             steps.add(() -> {
                 Value read = value;
+                clock.compare((now + (isMember ? skewSeconds : 0)) * 1_000, nowNanos());
                 CallError error = readError;
                 steps.add(error == null ? () -> answered.accept(read) : () -> failed.accept(error));
             });

@@ -119,10 +119,19 @@ final class JobHold extends Hold implements JobOwner {
     public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
         var get = GetValueRequest.newBuilder().setNamespace(stream.session().namespace())
                 .setKey(JobRecord.KEY_PREFIX + name());
-        return call(ValueServiceGrpc.getGetValueMethod(), get.build(), false,
-                found -> answered.accept(new Value(found.getValue().getValue().toStringUtf8(),
-                        found.getValue().getModRevision())),
-                failure -> failed.accept(ClaimCalls.error(failure)));
+        return call(ValueServiceGrpc.getGetValueMethod(), get.build(), false, found -> {
+            compareClocks(found.getMemberMillis());
+            answered.accept(
+                    new Value(found.getValue().getValue().toStringUtf8(), found.getValue().getModRevision()));
+        }, failure -> failed.accept(ClaimCalls.error(failure)));
+    }
+
+    private void compareClocks(long memberMillis) {
+        if (memberMillis != 0 && stream.service().clock().compare(memberMillis, System.nanoTime())) {
+            warn("""
+                    the time of the member is used, because the clock of this node is more than five minutes \
+                    ahead of it; correct the clock that is wrong""");
+        }
     }
 
     @Override

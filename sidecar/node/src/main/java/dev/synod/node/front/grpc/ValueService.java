@@ -18,6 +18,7 @@ import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.job.JobRecord;
 import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
@@ -63,13 +64,16 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             var wanted = new Operation.Range(KeyRange.of(key), 1, false);
+            boolean isOfJob = request.getKey().startsWith(JobRecord.KEY_PREFIX);
             return calls.read(fields, consistency, state -> {
                 Reply.Ranged ranged = ranged(state, wanted, revision);
                 var response = GetValueResponse.newBuilder().setRevision(ranged.revision());
                 for (KeyValue value : ranged.found().values()) {
                     response.setFound(true).setValue(Views.value(namespace, value, fields.keyFilter()));
                 }
-                return response.build();
+                return isOfJob
+                        ? response.setMemberMillis(System.currentTimeMillis()).build()
+                        : response.build();
             });
         });
     }
