@@ -12,7 +12,7 @@ spec:
     metadata:
       labels: {app: shop, synod.dev/inject: shared}
       annotations:
-        synod.dev/jobs: report schedule="0 3 * * *" port=8080 path=/jobs/report finish-within=10m
+        synod.dev/jobs: report schedule="0 3 * * *" port=8080 path=/jobs/report
     spec:
       terminationGracePeriodSeconds: 630 # a rollout waits for a run
       volumes: [{name: nginx, configMap: {name: shop}}, {name: tmp, emptyDir: {}}]
