@@ -66,6 +66,18 @@ async function runBlock(id, enter, cancel, cancelled) {
   await left;
 }
 
+// Only the first block lasts, and it ignores its signal.
+function hang(id) {
+  let isFirst = true;
+  return async ({ token, signal }) => {
+    if (!isFirst) return;
+    isFirst = false;
+    emit(id, "granted", { token: Number(token) });
+    signal.addEventListener("abort", () => emit(id, "signal"));
+    await new Promise((resolve) => releases.set(id, resolve));
+  };
+}
+
 const times = (count, call) => Promise.all(Array.from({ length: Number(count) }, call));
 
 const commands = {
@@ -78,6 +90,21 @@ const commands = {
   async close(id) {
     await clients.get(id).close();
     emit(id, "done");
+  },
+  async "force-close"(id) {
+    await clients.get(id).close({ force: true });
+    emit(id, "done");
+  },
+  hang(id, client, kind, name, limitMs) {
+    if (kind === "shard") {
+      const group = clients.get(client).group(name, { shards: 1 });
+      blocks.set(id, { cancel: () => group.leave() });
+      return group.run(hang(id));
+    }
+    const stop = new AbortController();
+    blocks.set(id, { cancel: () => stop.abort() });
+    const options = { finishWithinMs: 0, timeLimitMs: Number(limitMs) || undefined, signal: stop.signal };
+    return clients.get(client).runJob(name, "@every 2s", options, hang(id));
   },
   lock: (id, client, name, ms) =>
     keep(id, (signal) => clients.get(client).lock(name, { signal, waitMs: ms === "-1" ? Infinity : Number(ms) })),

@@ -21,6 +21,16 @@ export function enclosingBlocks() {
   return enclosing.getStore()?.filter((block) => running.has(block)) ?? [];
 }
 
+/**
+ * Returns the remaining guarantee to the program. Outside a block, work with an unknown end may follow the answer.
+ * @param {Claim} claim
+ */
+export function checkHeld(claim) {
+  const leftMs = claim.leftMs();
+  if (leftMs && !enclosingBlocks().some((block) => block.claim === claim)) claim.checkedAt = performance.now();
+  return leftMs;
+}
+
 /** @param {unknown} work */
 export function checkWork(work) {
   check(typeof work === "function", "The work is not a function. Pass a callback as the last argument.");
@@ -37,7 +47,7 @@ export function checkWork(work) {
  * @returns {Promise<T>}
  */
 export async function runBlock(claim, hold, work, { failureEndsHold = true } = {}) {
-  hold.ensureHeld();
+  claim.ensureHeld();
   const block = { claim, writes: new Writes() };
   running.add(block);
   claim.blocks++;
@@ -45,17 +55,19 @@ export async function runBlock(claim, hold, work, { failureEndsHold = true } = {
   try {
     const result = await enclosing.run([...enclosingBlocks(), block], work, hold);
     checkFinished(result);
-    claim.outcome = "SUCCEEDED";
-    if (!hold.held) hold.signal.throwIfAborted();
+    const isHeld = claim.leftMs() > 0;
+    // A run that returns after its signal may have left out a part of its work.
+    if (isHeld || !claim.isJob || claim.finished) claim.outcome = "SUCCEEDED";
+    if (!isHeld) hold.signal.throwIfAborted();
     return result;
   } catch (error) {
     // Node's own functions wrap the reason of a signal in an AbortError. Under Jest, it is no instance of Error.
     if (hold.signal.aborted && /** @type {Error} */ (error)?.name === "AbortError") {
       throw block.writes.report(hold.signal.reason);
     }
-    if (hold.held) claim.outcome = "FAILED";
+    if (claim.leftMs()) claim.outcome = "FAILED";
     // Other tasks of the callback may still run, as after Promise.all.
-    if (failureEndsHold && hold.held) claim.end(new SynodError("Its callback has failed.", "WORK_FAILED"));
+    if (failureEndsHold && claim.leftMs()) claim.end(new SynodError("Its callback has failed.", "WORK_FAILED"));
     throw block.writes.report(error);
   } finally {
     running.delete(block);

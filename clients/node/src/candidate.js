@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkWork, runBlock } from "./block.js";
+import { checkHeld, checkWork, runBlock } from "./block.js";
 import { closed, notGranted, SynodError } from "./errors.js";
-import { Hold } from "./hold.js";
+import { claimOf, Hold } from "./hold.js";
 import { readOptions } from "./options.js";
 import { atMost, checkWait, event } from "./waiting.js";
 
@@ -10,12 +10,29 @@ import { atMost, checkWait, event } from "./waiting.js";
 
 const PAUSE_MS = 1000;
 
-/** Campaigns in the background until it is closed, and again after each loss or error. */
+/**
+ * The latest leadership of each candidate, which may have ended.
+ * @type {WeakMap<Candidate, Hold>}
+ */
+const terms = new WeakMap();
+
+/**
+ * Returns the leadership for a use whose end the client knows, so that it does not count as a check.
+ * @param {Candidate} candidate
+ */
+export function leadershipOf(candidate) {
+  const hold = terms.get(candidate);
+  return hold && claimOf(hold).leftMs() ? hold : undefined;
+}
+
+/**
+ * Campaigns in the background until it is closed, and again after each loss or error. The client cannot know when work
+ * outside a callback ends. So a leadership that such code has checked stays for one TTL after the last check, unless
+ * the program closes the candidate or releases the hold.
+ */
 export class Candidate {
   #claims;
   #claim;
-  /** @type {Hold | undefined} */
-  #hold;
   #closing = new AbortController();
   /** @type {Promise<void> | undefined} */
   #firstOutcome;
@@ -41,7 +58,7 @@ export class Candidate {
    * candidate itself.
    */
   get hold() {
-    return this.#hold?.held ? this.#hold : undefined;
+    return checkHeld(this.#claim) ? terms.get(this) : undefined;
   }
 
   /** Whether this candidate leads at this moment. It is false until the first campaign has an answer. */
@@ -56,7 +73,13 @@ export class Candidate {
    * @returns {Promise<Hold>}
    */
   async waitUntilElected(options) {
-    const { waitMs = Infinity, signal } = readOptions("waitUntilElected", options, arguments[1]);
+    const hold = await this.#awaitLeadership(readOptions("waitUntilElected", options, arguments[1]));
+    checkHeld(claimOf(hold));
+    return hold;
+  }
+
+  /** @param {WaitOptions} options */
+  async #awaitLeadership({ waitMs = Infinity, signal }) {
     checkWait(waitMs);
     if (!waitMs && !signal?.aborted) await this.#awaitFirstOutcome();
     const deadline = performance.now() + waitMs;
@@ -65,11 +88,11 @@ export class Candidate {
     for (;;) {
       signal?.throwIfAborted();
       this.#closing.signal.throwIfAborted();
-      const { hold } = this;
+      const hold = leadershipOf(this);
       if (hold) return hold;
       if (refusal) throw refusal;
       const leftMs = deadline - performance.now();
-      if (leftMs <= 0) throw notGranted(this.#claim.name, waitMs, (this.#hold ? undefined : this.#claim.error) ?? this.#claims.obstacle);
+      if (leftMs <= 0) throw notGranted(this.#claim.name, waitMs, (terms.has(this) ? undefined : this.#claim.error) ?? this.#claims.obstacle);
       const change = event();
       const waiter = (/** @type {SynodError | undefined} */ error) => {
         refusal = error;
@@ -93,7 +116,7 @@ export class Candidate {
    */
   async whileLeading(options, work) {
     checkWork(work);
-    const hold = await this.waitUntilElected(readOptions("whileLeading", options, arguments[2]));
+    const hold = await this.#awaitLeadership(readOptions("whileLeading", options, arguments[2]));
     return runBlock(this.#claim, hold, work);
   }
 
@@ -108,20 +131,22 @@ export class Candidate {
     checkWork(work);
     readOptions("ifLeader", arguments[1]);
     await this.#awaitFirstOutcome();
-    const { hold } = this;
+    const hold = leadershipOf(this);
     return hold && runBlock(this.#claim, hold, work, { failureEndsHold: false });
   }
 
   /**
-   * Leaves the queue, or aborts the signal and resigns when running callbacks have ended, at the latest after one TTL.
-   * Inside such a callback, this resolves without waiting.
+   * Leaves the queue, or aborts the signal and resigns when running callbacks have ended. It waits at most one TTL for
+   * that, and inside such a callback not at all. Call it only when work outside of callbacks has ended.
    */
   async close() {
+    readOptions("candidate.close", arguments[0]);
     this.#stop();
     const { reason } = this.#closing.signal;
-    if (!this.#hold) return this.#claims.cancel(this.#claim, reason);
+    const hold = terms.get(this);
+    if (!hold) return this.#claims.cancel(this.#claim, reason);
     this.#claim.end(reason);
-    await this.#hold.release();
+    await atMost(this.#claims.settings.ttlMs, hold.release());
   }
 
   [Symbol.asyncDispose]() {
@@ -150,11 +175,11 @@ export class Candidate {
     for (;;) {
       const claim = this.#claim;
       await claim.decided.fired;
-      if (claim.granted) this.#hold = new Hold(claim);
+      if (claim.granted) terms.set(this, new Hold(claim));
       for (const waiter of this.#waiters) waiter(claim.granted ? undefined : claim.error);
       await claim.over.fired;
       const { error, granted } = claim;
-      if (signal.aborted) return;
+      if (signal.aborted) return resign(claim, ttlMs);
       if (!error || error.reason === "LOCK_NOT_HELD") {
         return log(`The candidate for "${claim.name}" has ended, because its hold was released. Its jobs no longer run.`);
       }
@@ -164,13 +189,24 @@ export class Candidate {
       }
       reported = error.reason;
       if (granted) await pause(Math.min(ttlMs / 10, PAUSE_MS)); // for work outside of callbacks
-      claim.dropAfterBlocks();
-      await claim.freed.fired;
+      await resign(claim, ttlMs);
       if (!granted || error.reason === "WORK_FAILED") await pause(PAUSE_MS);
       if (signal.aborted) return;
-      this.#hold = undefined;
+      terms.delete(this);
       this.#claim = newClaim();
       this.#claims.add(this.#claim);
     }
   }
+}
+
+/**
+ * Releases a leadership that has ended, as soon as no work can rely on it.
+ * @param {Claim} claim
+ * @param {number} ttlMs
+ */
+async function resign(claim, ttlMs) {
+  const leftMs = claim.checkedAt + ttlMs - performance.now();
+  if (leftMs > 0) await atMost(leftMs, claim.gone.fired);
+  claim.dropAfterBlocks();
+  await claim.freed.fired;
 }

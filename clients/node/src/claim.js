@@ -5,7 +5,7 @@ import { Writes } from "./writes.js";
 /**
  * One request for a lock, a leadership, a run, a place in a group or a shard. It waits, is granted, ends, is dropped,
  * and is freed, in this order. Between its end and its drop, the application may no longer rely on it, but it keeps
- * others out while the work stops.
+ * others out until the work has stopped, however long that takes.
  */
 export class Claim {
   /**
@@ -45,10 +45,19 @@ export class Claim {
   granted = false;
   ended = false;
   dropped = false;
-  /** Whether the sidecar has taken the grant away, so that it would not answer a drop. */
+  /** Whether the cluster has taken the grant away, so that the sidecar would not answer a drop. */
   revoked = false;
   /** The number of callbacks that run under it. */
   blocks = 0;
+  /** Whether the program has asked for it without a callback. It then counts as work until it is released. */
+  isPlain = false;
+  /** When code outside its callbacks last learned that it was held. */
+  checkedAt = -Infinity;
+  /** When work that has had its signal is reported next. */
+  stuckAt = Infinity;
+  isStuck = false;
+  /** Of a run: its work has said that it is complete. */
+  finished = false;
   /** @type {SynodError | undefined} */
   error;
   /** @type {AbortController} */
@@ -63,6 +72,8 @@ export class Claim {
   decided = event();
   /** It has ended. */
   over = event();
+  /** It was dropped or revoked, so it keeps nobody out any more. */
+  gone = event();
   /** It was dropped. */
   left = event();
   /** The sidecar confirmed the drop, or is not expected to. */
@@ -82,6 +93,8 @@ export class Claim {
     this.isJob = this.target === "job";
     /** Whether the sidecar gives work to it, which a client that stops does not take. */
     this.isAssigned = this.isJob || this.target === "group" || this.target === "shardOf";
+    /** Whether work runs under it. A key and a place in a group exclude nobody. */
+    this.guardsWork = this.target !== "key" && this.target !== "group";
     this.request = request;
     this.waitMs = waitMs;
     this.waitsUntil = performance.now() + waitMs;
@@ -92,6 +105,18 @@ export class Claim {
     return this.target === "group" ? `The place in the group "${this.name}"` : `"${this.name}"`;
   }
 
+  /** Whether work is known to run under it. */
+  get isWorking() {
+    return this.granted && !this.dropped && (this.blocks > 0 || this.isPlain);
+  }
+
+  /** Its locks or its leadership, as the sidecar reads them. */
+  get fences() {
+    const tokens = this.target === "locks" ? this.grant.fencingTokens : { [this.grant.lock || this.name]: this.token };
+    const kind = `CLAIM_KIND_${this.kind.toUpperCase()}`;
+    return Object.entries(tokens).map(([name, token]) => ({ kind, name, fencingToken: `${token}` }));
+  }
+
   /** Returns the remaining guarantee, and notices if it has ended. */
   leftMs() {
     const leftMs = this.session?.leftMs() ?? 0;
@@ -100,8 +125,13 @@ export class Claim {
     return this.granted && !this.ended ? leftMs : 0;
   }
 
+  ensureHeld() {
+    if (this.leftMs()) return;
+    throw this.error ?? new LockLost(`${this.title} was released. Acquire it again.`, "LOCK_NOT_HELD");
+  }
+
   /**
-   * With an error, the work gets its signal, and one TTL to stop. Listeners may call the client before this returns.
+   * With an error, the work gets its signal. Listeners may call the client before this returns.
    * @param {SynodError} [error]
    */
   end(error) {
@@ -111,7 +141,8 @@ export class Claim {
     this.decided.fire();
     this.over.fire();
     if (!error || !this.granted || !this.session || this.keeper) return;
-    this.alarm.set(this.session.ttlMs, () => this.drop(), this.blocks > 0);
+    if (this.guardsWork) this.#expectEnd(0);
+    else this.alarm.set(this.session.ttlMs, () => this.drop(), false);
     const message = `${this.title} was lost, so stop the work that depends on it. ${error.message}`;
     this.error = new LockLost(message, error.reason);
     this.lost.abort(this.error);
@@ -120,13 +151,20 @@ export class Claim {
   /** Signals the work of a shard, and gives it all the time that it needs. */
   move() {
     this.moving = true;
+    this.#expectEnd(this.finishWithinMs);
     this.lost.abort(new SynodError(`${this.title} moves to another replica, so end its work.`, "MOVED"));
+  }
+
+  revoke() {
+    this.revoked = true;
+    this.gone.fire();
   }
 
   drop() {
     this.leftMs(); // a loss that nobody has noticed yet is still a loss
     if (this.dropped) return;
     this.dropped = true;
+    this.gone.fire();
     this.left.fire();
     this.end();
     if (this.session) this.session.drop(this);
@@ -145,5 +183,10 @@ export class Claim {
   free() {
     this.alarm.clear();
     this.freed.fire();
+  }
+
+  /** @param {number} ms the work gets this time, but at least one TTL, before it counts as stuck */
+  #expectEnd(ms) {
+    this.stuckAt = Math.min(this.stuckAt, performance.now() + Math.max(ms, this.session?.ttlMs ?? 0));
   }
 }

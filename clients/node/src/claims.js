@@ -58,6 +58,13 @@ export class Claims {
   #outageLogged = false;
   /** @type {Promise<void> | undefined} */
   #closing;
+  /**
+   * Resolves when the last work has ended, and all sessions are closed.
+   * @type {Promise<unknown> | undefined}
+   */
+  #retired;
+  /** Whether the process ends after the close. */
+  #isExiting = false;
   closed = false;
   /** It takes no further run of a job, and leaves its groups. */
   stopping = false;
@@ -76,6 +83,11 @@ export class Claims {
    * @type {Map<string, import("./locator.js").Locator>}
    */
   locators = new Map();
+  /**
+   * The jobs whose work runs.
+   * @type {Set<string>}
+   */
+  runningJobs = new Set();
   /** @type {Set<() => void>} */
   onClose = new Set();
 
@@ -88,9 +100,9 @@ export class Claims {
     this.settings = settings;
   }
 
-  /** Whether a callback runs under a claim. */
+  /** Whether work may still run under a claim. */
   get working() {
-    return this.#granted().some((claim) => claim.blocks);
+    return this.#granted().some((claim) => !claim.dropped);
   }
 
   /** The session that gets new claims. */
@@ -180,7 +192,9 @@ export class Claims {
     }
   }
 
-  async close() {
+  /** @param {{ exiting?: boolean }} [options] a process that exits does not wait for holds without a callback */
+  async close({ exiting = false } = {}) {
+    this.#isExiting ||= exiting;
     const inside = enclosingBlocks().some(({ claim }) => claim.session && this.#sessions.has(claim.session));
     if (!this.stopping) {
       this.stopping = true;
@@ -191,10 +205,19 @@ export class Claims {
     if (!inside) await this.#closing;
   }
 
+  /** Frees everything, although its work may still run. */
+  async forceClose() {
+    this.stopping = true;
+    this.#stop();
+    for (const claim of this.#granted()) this.#end(claim, closed());
+    await undefined; // a listener of a signal may call this before #retired is set
+    await this.#retired;
+  }
+
   /** Takes no further run or shard, and ends each current one when its time to finish has passed. */
   async #finishWork() {
     for (const claim of [...this.#waits.keys()]) if (claim.isAssigned) this.#end(claim, closed());
-    const assigned = this.#granted().filter((claim) => claim.isAssigned);
+    const assigned = this.#granted().filter((claim) => claim.isAssigned && !claim.ended);
     for (const claim of assigned) if (claim.target === "group") claim.drop(); // the sidecar now moves the shards
     const finish = (/** @type {Claim} */ claim) =>
       atMost(claim.finishWithinMs, claim.freed.fired).then(() => claim.end(closed()));
@@ -202,18 +225,29 @@ export class Claims {
   }
 
   async #close() {
+    this.#stop();
+    const sent = this.#sent();
+    const awaited = sent.filter((claim) => !this.#isExiting || claim.blocks);
+    const ended = Promise.all(awaited.map((claim) => claim.left.fired));
+    if (awaited.some((claim) => !claim.dropped)) await atMost(this.settings.ttlMs, ended);
+    // Work that remains keeps its session, which is closed in the background.
+    if (sent.every((claim) => claim.dropped)) await this.#retired;
+    else await Promise.all(sent.filter((claim) => claim.isJob && claim.dropped).map((claim) => claim.freed.fired));
+  }
+
+  /** Ends all waits, and signals all work. The owner of each claim drops it when its work has ended. */
+  #stop() {
+    if (this.closed) return;
     this.closed = true;
     this.#reconnection?.clear();
-    const runs = this.#sent().filter((claim) => claim.isJob);
     for (const claim of [...this.#waits.keys()]) this.#end(claim, closed());
     const granted = this.#granted();
     for (const claim of granted) claim.end(closed());
     for (const listener of this.onClose) listener();
     this.#sidecar.startup.end(closed());
-    for (const claim of granted) claim.dropAfterBlocks();
-    await Promise.all(granted.map((claim) => claim.left.fired));
-    await Promise.all(runs.map((claim) => claim.freed.fired)); // closing the session would discard their outcomes
-    await Promise.all([...this.#sessions].map((session) => session.close()));
+    for (const claim of granted) if (!claim.guardsWork) claim.drop();
+    this.#session?.adjustRef();
+    this.#retired = Promise.all([...this.#sessions].map((session) => session.close()));
   }
 
   #sent() {

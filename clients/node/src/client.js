@@ -7,8 +7,8 @@ import { CLAIM_BYTES_MAX, toBase64, toName } from "./data.js";
 import { asMaybeApplied, check, checkType, closed, invalid, show } from "./errors.js";
 import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
-import { perform, runAll } from "./job.js";
-import { convert, readOptions, warn, warnOnce } from "./options.js";
+import { defaultFinishMs, perform, runAll } from "./job.js";
+import { readOptions } from "./options.js";
 import { hasStored, Registration } from "./registration.js";
 import { duration } from "./session.js";
 import { Sidecar } from "./sidecar.js";
@@ -30,7 +30,7 @@ const DUE_WAIT_MS = 2000;
 /**
  * @typedef {object} ClientOptions
  * @property {string} [endpoint] host:port of the HTTP port; default SYNOD_HTTP_ENDPOINT, else 127.0.0.1:7404
- * @property {string} [namespace] default SYNOD_NAMESPACE
+ * @property {string} [namespace] default SYNOD_NAMESPACE; neither may be empty
  * @property {string} [tokenFile] default SYNOD_TOKEN_FILE
  * @property {string} [identity] the name that others see; default POD_NAME, else the host name
  * @property {number} [ttlMs] a process that is paused or cut off loses its holds after this time; default 10,000
@@ -50,7 +50,8 @@ const DUE_WAIT_MS = 2000;
  * @property {number} [attempts] how often a planned time may start if its runs are lost; default 1
  * @property {number} [retries] how often a failed run is repeated, after growing delays; default 0
  * @property {number} [timeLimitMs] after this time, the signal of a run aborts, and the run has failed
- * @property {number} [finishWithinMs] how long a run may continue after `close()` or an unhandled SIGTERM; default 0
+ * @property {number} [finishWithinMs] how long a run may continue after `close()` or an unhandled SIGTERM, before
+ *   its signal aborts; default SYNOD_FINISH_SECONDS, else 25 s
  * @property {AbortSignal} [signal] ends the wait for a run; a run that has started continues
  */
 /**
@@ -96,7 +97,10 @@ export class Client extends Values {
     const { SYNOD_HTTP_ENDPOINT, SYNOD_NAMESPACE, SYNOD_TOKEN_FILE, POD_NAME } = process.env;
     const endpoint = given.endpoint || SYNOD_HTTP_ENDPOINT || "127.0.0.1:7404";
     const identity = given.identity || POD_NAME || hostname();
-    this.#namespace = given.namespace || SYNOD_NAMESPACE || "";
+    const namespace = given.namespace ?? SYNOD_NAMESPACE;
+    const source = given.namespace === undefined ? "SYNOD_NAMESPACE" : "namespace";
+    check(namespace !== "", `${source} is empty. Name a namespace, or leave it out for "default".`);
+    this.#namespace = namespace ?? "";
     // Later, so that a logger that throws cannot keep a signal from other holds.
     this.#log = (/** @type {string} */ message) => void Promise.resolve(message).then(log).catch(console.error);
     this.#sidecar = new Sidecar(endpoint, given.tokenFile || SYNOD_TOKEN_FILE, timeoutMs, this.#log);
@@ -106,13 +110,14 @@ export class Client extends Values {
 
   /**
    * Acquires a lock, or rejects with a LockTimeout. Shared holds exclude only exclusive ones. With `permits`, the lock
-   * is a semaphore for that many holders. Locks are not reentrant.
+   * is a semaphore for that many holders. Locks are not reentrant. Other clients wait until the hold is released, also
+   * after its signal.
    * @param {string} name
    * @param {LockOptions} [options]
    */
   async lock(name, options) {
     options = readOptions("lock", options, arguments[2]);
-    return this.#acquire(newLock(name, options), options.signal);
+    return this.#acquire(plain(newLock(name, options)), options.signal);
   }
 
   /**
@@ -144,7 +149,7 @@ export class Client extends Values {
    */
   async lockAll(names, options) {
     options = readOptions("lockAll", options, arguments[2]);
-    const claim = newLockSet(names, options);
+    const claim = plain(newLockSet(names, options));
     await this.#acquire(claim, options.signal);
     return new LockSet(claim);
   }
@@ -179,8 +184,7 @@ export class Client extends Values {
    */
   async bind(key, value, options) {
     const { waitMs, signal } = readOptions("bind", options, arguments[3]);
-    if (value === undefined || value === null) warnOnce(`The value of bind is ${value}. Pass "" for an empty value.`);
-    const claim = newClaim(key, { key, value: toBase64(convert("bind", "value", value ?? ""), CLAIM_BYTES_MAX) }, waitMs);
+    const claim = newClaim(key, { key, value: toBase64(value, CLAIM_BYTES_MAX) }, waitMs);
     await this.#acquire(claim, signal);
     return new BoundKey(claim);
   }
@@ -215,7 +219,7 @@ export class Client extends Values {
    */
   async lead(name, options) {
     const { value = "", waitMs, signal } = readOptions("lead", options, arguments[2]);
-    return this.#acquire(newClaim(name, toCampaign(name, value), waitMs), signal);
+    return this.#acquire(plain(newClaim(name, toCampaign(name, value), waitMs)), signal);
   }
 
   /**
@@ -232,7 +236,8 @@ export class Client extends Values {
   /**
    * Calls `work` for each run that this client gets, as `withLock` does, until the client is closed or the signal
    * aborts. Call it in every replica: each planned time starts at most once. A run has succeeded if `work` resolves, and
-   * failed if it rejects, which is logged. If it rejects after `run.signal` has aborted, the run is lost.
+   * failed if it rejects, which is logged. If it ends after `run.signal` has aborted, the run is lost, unless it has
+   * called `run.markFinished()` and resolves.
    *
    * This rejects if the job is invalid or not allowed, or if the sidecar is too old.
    * @param {string} name
@@ -243,8 +248,8 @@ export class Client extends Values {
   async runJob(name, schedule, options, work) {
     checkWork(work);
     options = readOptions("runJob", options, arguments[4]);
-    if (options.finishWithinMs) finishAtTermination(this.#claims);
-    const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options.signal).then(() => perform(claim, work));
+    if (newRun(name, schedule, options).finishWithinMs) finishAtTermination(this.#claims);
+    const runOnce = (/** @type {Claim} */ claim) => this.#acquire(claim, options.signal).then(() => perform(this.#claims, claim, work));
     await runAll(this.#claims, () => newRun(name, schedule, options), runOnce, options.signal);
   }
 
@@ -267,8 +272,7 @@ export class Client extends Values {
       if (claim.error?.reason === "JOB_NOT_DUE") return false;
       throw error;
     }
-    await perform(claim, work);
-    return true;
+    return perform(this.#claims, claim, work);
   }
 
   /**
@@ -300,7 +304,7 @@ export class Client extends Values {
    */
   async leader(name) {
     readOptions("leader", arguments[1], arguments[2]);
-    name = toName("name", convert("leader", "name", name));
+    name = toName("name", name);
     return toLeader((await this.#call("ElectionService/GetLeader", { name })).leader);
   }
 
@@ -318,12 +322,15 @@ export class Client extends Values {
   }
 
   /**
-   * Aborts the signals of all holds, and ends waits, candidates, registrations, caches and watches. A hold with a running
-   * callback is released when that ends, or after one TTL; the others at once. Inside such a callback, this resolves
-   * without waiting. Before all that, runs and shards get their `finishWithinMs`, during which the client still works.
+   * Aborts the signals of all holds, ends waits, candidates, registrations, caches and watches, and waits at most one TTL
+   * until all callbacks have ended and all holds are released. Inside a callback, it does not wait. Work that takes
+   * longer keeps its hold until it ends, or the process does. Before all that, runs and shards get their
+   * `finishWithinMs`, during which the client still works.
+   * @param {{ force?: boolean }} [options] `force` frees all holds at once, so their work may overlap with the next holder's
    */
-  close() {
-    return this.#claims.close();
+  async close(options) {
+    const { force } = readOptions("close", options, arguments[1]);
+    await (force ? this.#claims.forceClose() : this.#claims.close());
   }
 
   [Symbol.asyncDispose]() {
@@ -380,10 +387,20 @@ export class Client extends Values {
    * @param {{ writes?: boolean, deadline?: number }} [options]
    */
   #call(method, request, options) {
-    // Callbacks may still save their progress while the client waits for them.
+    // Work may save its progress until it has ended.
     if (this.#claims.closed && !this.#claims.working) throw closed();
     return this.#sidecar.call(method, { namespace: this.#namespace, ...request }, options);
   }
+}
+
+/** @param {string} message */
+function warn(message) {
+  process.emitWarning(message, "SynodWarning");
+}
+
+/** @param {Claim} claim one without a callback */
+function plain(claim) {
+  return Object.assign(claim, { isPlain: true });
 }
 
 /** @param {string} name */
@@ -443,7 +460,7 @@ function toCampaign(name, value) {
  * @param {number} [waitMs]
  */
 function newRun(name, schedule, options, waitMs) {
-  const { zone = "", catchUpMs, attempts = 1, timeLimitMs, retries = 0, finishWithinMs = 0 } = options;
+  const { zone = "", catchUpMs, attempts = 1, timeLimitMs, retries = 0, finishWithinMs } = options;
   for (const [field, text] of Object.entries({ schedule, zone })) {
     checkType(field, text, "string");
     const short = Buffer.byteLength(text) <= SCHEDULE_BYTES_MAX;
@@ -451,7 +468,7 @@ function newRun(name, schedule, options, waitMs) {
   }
   check(Number.isInteger(attempts) && attempts >= 1 && attempts <= 100, `attempts is ${attempts}; allowed: 1 to 100`);
   check(Number.isInteger(retries) && retries >= 0 && retries <= 20, `retries is ${retries}; allowed: 0 to 20`);
-  const canFinish = finishWithinMs >= 0 && finishWithinMs <= 86_400_000;
+  const canFinish = finishWithinMs === undefined || (finishWithinMs >= 0 && finishWithinMs <= 86_400_000);
   check(canFinish, `finishWithinMs is ${finishWithinMs}; allowed: 0 to 86400000`);
   const [catchUp, timeLimit] = Object.entries({ catchUpMs, timeLimitMs }).map(([field, ms]) => {
     const allowed = ms === undefined || (ms >= 0 && ms <= 1e12);
@@ -459,7 +476,7 @@ function newRun(name, schedule, options, waitMs) {
     return ms === undefined ? undefined : duration(ms);
   });
   const job = { name, schedule, zone, catchUp, attempts, timeLimit, retries: retries || undefined };
-  return Object.assign(newClaim(name, { job }, waitMs), { finishWithinMs });
+  return Object.assign(newClaim(name, { job }, waitMs), { finishWithinMs: finishWithinMs ?? defaultFinishMs() });
 }
 
 /**

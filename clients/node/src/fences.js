@@ -1,8 +1,7 @@
-import { Candidate } from "./candidate.js";
+import { Candidate, leadershipOf } from "./candidate.js";
 import { toName, toNumber } from "./data.js";
 import { invalid, LockLost, show } from "./errors.js";
 import { claimOf, Grant, LockSet } from "./hold.js";
-import { convert } from "./options.js";
 
 /** @import { Fence, Fences } from "./values.js" */
 
@@ -14,7 +13,7 @@ export class Fencing {
   /** @param {Fences} [whileHeld] */
   constructor(whileHeld = []) {
     const list = Array.isArray(whileHeld) ? whileHeld : [whileHeld];
-    const given = Array.from(list, (fence) => (fence instanceof Candidate ? leadershipOf(fence) : fence));
+    const given = Array.from(list, (fence) => (fence instanceof Candidate ? currentTerm(fence) : fence));
     this.#grants = given.filter((fence) => fence instanceof Grant);
     this.#fences = given.flatMap((fence) => (fence instanceof LockSet ? fence.fence : [fence])).map(toFence);
     this.forRequest();
@@ -27,13 +26,14 @@ export class Fencing {
 
   /** Throws a LockLost if the client already knows of a loss. */
   forRequest() {
-    for (const grant of this.#grants) grant.ensureHeld();
+    for (const claim of this.claims) claim.ensureHeld();
     return this.#fences;
   }
 }
 
 /** @param {Candidate} candidate */
-function leadershipOf({ hold }) {
+function currentTerm(candidate) {
+  const hold = leadershipOf(candidate);
   if (hold) return hold;
   throw new LockLost("The candidate does not lead, so nothing was written. Leave this work to the leader.", "NOT_LEADER");
 }
@@ -48,6 +48,5 @@ function toFence(fence) {
     throw invalid(`the kind of a fence is ${show(kind)}; allowed: "lock" and "election"`);
   }
   const number = typeof token === "string" && /^\d+$/.test(token) ? BigInt(token) : /** @type {bigint} */ (token);
-  const text = toName("name", convert("a fence", "name", name));
-  return { kind: `CLAIM_KIND_${kind.toUpperCase()}`, name: text, fencingToken: toNumber("the token", number) };
+  return { kind: `CLAIM_KIND_${kind.toUpperCase()}`, name: toName("name", name), fencingToken: toNumber("the token", number) };
 }

@@ -120,11 +120,12 @@ export class Group {
   }
 
   /**
-   * Moves the shards to other replicas. A callback that has not ended after `finishWithinMs` loses its shard, which is
-   * released at most one TTL later. Inside such a callback, this resolves without waiting. The group can be
-   * joined again.
+   * Moves the shards to other replicas. This waits for `finishWithinMs` and one more TTL at most, and inside a callback
+   * not at all. A callback that runs for longer no longer counts as the holder, but no other replica gets its shard
+   * before it has ended. Then the group can be joined again.
    */
   async leave() {
+    readOptions("group.leave", arguments[0]);
     await this.#membership?.leave();
   }
 

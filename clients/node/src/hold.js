@@ -1,5 +1,5 @@
-import { enclosingBlocks } from "./block.js";
-import { LockLost, SynodError } from "./errors.js";
+import { checkHeld, enclosingBlocks } from "./block.js";
+import { SynodError } from "./errors.js";
 
 /** @import { Claim } from "./claim.js" */
 
@@ -38,21 +38,23 @@ export class Grant {
 
   /** Whether nobody else can have it at this moment. Unlike the signal, this works while the event loop is blocked. */
   get held() {
-    return this.#claim.leftMs() > 0;
+    return checkHeld(this.#claim) > 0;
   }
 
   /** For how many whole milliseconds nobody else can get it, even without a renewal; 0 if it is not held. */
   get guaranteedForMs() {
-    return Math.floor(this.#claim.leftMs());
+    return Math.floor(checkHeld(this.#claim));
   }
 
   /** Throws a LockLost unless `held`. */
   ensureHeld() {
-    if (this.held) return;
-    throw this.#claim.error ?? new LockLost(`${this.#claim.title} was released. Acquire it again.`, "LOCK_NOT_HELD");
+    if (!this.held) this.#claim.ensureHeld();
   }
 
-  /** Resolves when the cluster has confirmed the release, or the guarantee ends. It never rejects. */
+  /**
+   * Resolves when the cluster has confirmed the release, or the guarantee ends. It never rejects. Call it also after a
+   * loss, and after the client was closed, because other clients wait for it.
+   */
   release() {
     const claim = this.#claim;
     if (claim.kind === "election" && claim.blocks) {

@@ -129,11 +129,11 @@ export class Membership {
 
   async #run() {
     while (!this.#isOver) await this.#serve();
-    // Work that has not ended in the handover is treated like any block of a closed client.
+    // Work that has not ended in the handover is treated like any block of a closed client: it keeps its shard.
     const error = this.#claims.stopping ? closed() : new SynodError("Its replica has left the group.", "GROUP_LEFT");
     const claims = [...this.#blocks];
     for (const claim of claims) claim.end(error);
-    await Promise.all(claims.map((claim) => claim.left.fired));
+    await atMost(this.#claims.settings.ttlMs, Promise.all(claims.map((claim) => claim.left.fired)));
   }
 
   /** Joins once, and returns when the sidecar no longer counts this replica, or its time to finish is over. */

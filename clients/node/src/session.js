@@ -1,8 +1,10 @@
-import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { check, closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
+import { closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
 import { Guarantee } from "./guarantee.js";
-import { lineParser, RETRY_MS, SILENCE_MS } from "./sidecar.js";
+import { Resumption } from "./resumption.js";
+import { RETRY_MS, SILENCE_MS } from "./sidecar.js";
+import { Stream, Witness } from "./stream.js";
+import { reportStuckWork } from "./stuck.js";
 import { Alarm, atMost, event } from "./waiting.js";
 
 /** @import { Claim } from "./claim.js" */
@@ -30,15 +32,20 @@ export const CHANGED = ["REPLACED", "DELETED"];
 
 /**
  * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
- * when the last one is dropped and no registration pins it. The socket stays open until then, because its end would free
- * the locks and delete the keys.
+ * when the last one is dropped and no registration pins it. The witness stays open until then, and a further stream
+ * renews the session while its work runs.
  */
 export class Session {
   #sidecar;
   #listener;
-  #log;
-  #socket;
+  #settings;
+  #witness = new Witness();
+  /** @type {Stream} */
+  #stream;
+  /** @type {Resumption | undefined} */
+  #resumption;
   #guarantee;
+  #pingMs;
   #pings;
   #expiry = new Alarm();
   #steadiness = new Alarm();
@@ -47,19 +54,14 @@ export class Session {
    * @type {Set<object>}
    */
   #pins = new Set();
-  /** The secret key, while the session needs to be closed. Sidecars before 0.4.0 send none. */
+  /** The secret key, while the session needs to be closed. */
   #key = "0";
+  #secret = "";
   #lastId = 0;
   #credit = BURST;
   /** Counted in pings, so that a blocked event loop is not mistaken for a silent sidecar. */
   #silentMs = 0;
   #silentMsMax = SILENCE_MS;
-  #hasJobs = false;
-  #hasJobControl = false;
-  #hasGroups = false;
-  #hasLockSets = false;
-  #hasBoundKeys = false;
-  #hasGroupTimes = false;
   #closing = false;
   #guaranteed = false;
   /** @type {SynodError | undefined} */
@@ -80,16 +82,27 @@ export class Session {
    * @param {Settings} settings
    * @param {Listener} listener
    */
-  constructor(sidecar, { ttlMs, identity, namespace, log }, listener) {
+  constructor(sidecar, settings, listener) {
+    const { ttlMs, identity, namespace } = settings;
     this.ttlMs = ttlMs;
     this.#sidecar = sidecar;
     this.#listener = listener;
-    this.#log = log;
+    this.#settings = settings;
     this.#guarantee = new Guarantee(ttlMs);
-    this.#socket = sidecar.connect();
-    const pingMs = Math.min(ttlMs / 10, 1000);
-    this.#pings = setInterval(() => this.#tick(pingMs), pingMs).unref();
-    this.#open({ ttl: duration(ttlMs), identity, namespace }).catch((cause) => this.#giveUp(cause));
+    this.#pingMs = Math.min(ttlMs / 10, 1000);
+    this.#pings = setInterval(() => this.#tick(), this.#pingMs).unref();
+    this.#stream = new Stream(sidecar, this.#witness, {
+      ready: (socket) => {
+        this.#silentMsMax = OPEN_MS;
+        this.#stream.send({ open: { ttl: duration(ttlMs), identity, namespace, socket } });
+        this.#stream.send({ ping: { sequence: this.#guarantee.ping() } });
+      },
+      receive: (message) => this.#receive(message),
+      ended: (cause) => {
+        if (this.#closing && !cause) this.#key = "0";
+        this.#giveUp(cause ?? "the connection was closed");
+      },
+    });
     /** Resolves when nothing is left of the session. */
     this.retired = this.#emptied.fired.then(() => this.#retire());
   }
@@ -100,7 +113,6 @@ export class Session {
 
   /** Returns the secret key, to which a put can bind its value. */
   key() {
-    check(this.#key !== "0", "The sidecar is too old for boundTo. Upgrade it.", "UNIMPLEMENTED");
     return this.#key;
   }
 
@@ -113,17 +125,6 @@ export class Session {
 
   /** @param {Claim} claim */
   ask(claim) {
-    check(this.#hasJobs || !claim.isJob, "The sidecar is too old for jobs. Upgrade it to 0.4.0 or later.", "UNIMPLEMENTED");
-    const { timeLimit, retries } = Reflect.get(claim.request, "job") ?? {};
-    const tooOld = "The sidecar is too old for timeLimitMs and retries. Upgrade it to 0.5.0 or later.";
-    check(this.#hasJobControl || !(timeLimit || retries), tooOld, "UNIMPLEMENTED");
-    const lacksGroups = claim.target === "group" && !this.#hasGroups;
-    check(!lacksGroups, "The sidecar is too old for groups. Upgrade it to 0.8.0 or later.", "UNIMPLEMENTED");
-    const lacksSets = claim.target === "locks" && !this.#hasLockSets;
-    check(!lacksSets, "The sidecar is too old for sets of locks. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED");
-    const lacksKeys = claim.target === "key" && !this.#hasBoundKeys;
-    check(!lacksKeys, "The sidecar is too old for bind. Upgrade it to 0.9.0 or later.", "UNIMPLEMENTED");
-    const jobControl = (claim.isJob && this.#hasJobControl) || undefined;
     const bearerToken = this.#sidecar.token();
     const leftMs = Math.max(0, claim.waitsUntil - performance.now());
     const wait = leftMs === Infinity ? undefined : duration(leftMs);
@@ -135,8 +136,7 @@ export class Session {
       claim.keeper.sessionIds = [...new Set([...claim.keeper.sessionIds, this.number, this.#key])].slice(-SESSION_IDS_MAX);
     }
     this.claims.set(claim.id, claim);
-    const request = claim.target === "group" && !this.#hasGroupTimes ? withoutTimes(claim.request) : claim.request;
-    this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl } });
+    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken, jobControl: claim.isJob || undefined } });
     if (!--this.#credit) this.#ping();
   }
 
@@ -144,14 +144,15 @@ export class Session {
   drop(claim) {
     const outcome = claim.isJob || claim.place ? `JOB_OUTCOME_${claim.outcome}` : undefined;
     const graceful = claim.outcome === "LOST" && claim.error?.reason === "CLIENT_CLOSED";
-    const report = outcome && this.#hasJobControl ? { error: claim.failure, graceful } : {};
+    const report = outcome ? { error: claim.failure, graceful } : {};
     if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
     // The grant of a job may be on its way, so its drop is always awaited. A group can be joined again only after it.
     const isPlace = claim.target === "group";
     const awaited = claim.isJob || isPlace ? !this.#failure : (claim.granted || claim.keeper) && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
     const leaveMs = isPlace ? Math.max(this.ttlMs, claim.finishWithinMs) : 0;
-    claim.alarm.set(this.#sidecar.timeoutMs + leaveMs, () => this.#forget(claim));
+    claim.alarm.set(this.#sidecar.timeoutMs + leaveMs, () => this.#forget(claim), false);
+    this.adjustRef();
   }
 
   /** @param {object} [keeper] by default, all */
@@ -171,50 +172,31 @@ export class Session {
     return 0;
   }
 
-  /** Keeps the process alive only while the application holds or waits. */
+  /** Keeps the process alive only while the application waits, or while a claim needs it. */
   adjustRef() {
-    if (this.#socket.destroyed) return; // each call would leave a listener behind
-    let needed = !this.#failure && this.#listener.hasWaits();
-    for (const claim of this.claims.values()) if ((needed ||= !claim.ended || claim.dropped)) break;
-    if (needed) this.#socket.ref();
-    else this.#socket.unref();
+    if (this.#failure) return;
+    let needed = this.#listener.hasWaits();
+    for (const claim of this.claims.values()) if ((needed ||= keepsProcessAlive(claim))) break;
+    this.#stream.keepProcessAlive(needed);
   }
 
-  /** Call this only when all claims are dropped. */
+  /** Closes the session when all its claims are dropped. */
   async close() {
+    // The end of the session would discard the outcome of a run.
+    await Promise.all([...this.claims.values()].map((claim) => (claim.isJob ? claim.freed : claim.left).fired));
     this.#send({ close: {} });
     this.#closing = true;
     if (this.opened) await atMost(CLOSE_MS, this.retired);
-    this.#giveUp(closed());
+    this.#stream.end(closed());
   }
 
-  /** @param {object} open */
-  async #open(open) {
-    const socket = this.#socket;
-    await this.#sidecar.request(socket, "/v1/hold", { headers: { connection: "Upgrade", upgrade: "synod-hold" } });
-    this.#silentMsMax = OPEN_MS;
-    const parse = lineParser();
-    socket.setEncoding("utf8").on("data", (text) => {
-      try {
-        for (const message of parse(`${text}`)) this.#receive(message);
-      } catch (cause) {
-        this.#giveUp(cause);
-      }
-    });
-    socket.on("error", (cause) => this.#giveUp(cause)).on("end", () => {
-      if (this.#closing && !this.#failure) this.#key = "0";
-      this.#giveUp("the connection was closed");
-    });
-    const first = [{ open: { ...open, socket: describe(socket) } }, { ping: { sequence: this.#guarantee.ping() } }];
-    socket.write(first.map(line).join(""));
-  }
-
-  /** @param {number} pingMs */
-  #tick(pingMs) {
+  #tick() {
+    void reportStuckWork(this.claims.values(), this.#sidecar, this.#settings, this.#key);
+    if (this.#failure) return this.#resumption?.tick();
     this.leftMs();
-    this.#silentMs += pingMs;
+    this.#silentMs += this.#pingMs;
     if (this.#silentMs > this.#silentMsMax && ![...this.claims.values()].some((claim) => claim.leftMs())) {
-      return this.#giveUp("timed out");
+      return this.#stream.end("timed out");
     }
     this.#ping();
     this.#listener.space(BURST);
@@ -226,7 +208,6 @@ export class Session {
 
   /** @param {any} message */
   #receive({ opened, pong, granted, ended, stop, warning }) {
-    if (this.#failure) return;
     this.#silentMs = 0;
     this.leftMs(); // first, so that a late pong cannot revive a hold
     const known = this.claims.get(Number((granted ?? ended ?? stop)?.id));
@@ -234,13 +215,8 @@ export class Session {
       this.opened = true;
       this.#silentMsMax = SILENCE_MS;
       this.number = opened.sessionNumber;
-      this.#hasJobs = opened.jobs ?? false;
-      this.#hasJobControl = opened.jobControl ?? false;
-      this.#hasGroups = opened.groups ?? false;
-      this.#hasLockSets = opened.lockSets ?? false;
-      this.#hasBoundKeys = opened.boundKeys ?? false;
-      this.#hasGroupTimes = opened.groupTimes ?? false;
-      this.#key = opened.sessionId ?? "0";
+      this.#key = opened.sessionId;
+      this.#secret = opened.secret;
       this.#listener.ready();
     } else if (pong) {
       this.#guarantee.pong(Number(pong.sequence), parseFloat(pong.guaranteedFor) * 1000);
@@ -261,15 +237,15 @@ export class Session {
       if (known.granted) this.#lose(known, error);
       else this.#listener.refused(known, error);
     } else if (warning) {
-      this.#log(warning.message);
+      this.#settings.log(warning.message);
     } else if (ended && known?.dropped) {
       if (known.isJob && known.granted && ended.reason !== "DROPPED") {
-        this.#log(`The outcome of a run of the job "${known.name}" was not recorded. ${ended.message}`);
+        this.#settings.log(`The outcome of a run of the job "${known.name}" was not recorded. ${ended.message}`);
       }
       this.#forget(known);
       this.#listener.space(1);
     } else if (ended && known?.granted) {
-      known.revoked = true;
+      known.revoke();
       this.#lose(known, fromSidecar(ended));
       this.adjustRef();
     } else if (ended && known) {
@@ -315,7 +291,7 @@ export class Session {
     if (claim.ended) return;
     claim.end(error);
     // One line is enough for all shards of a replica, and a registration writes its own.
-    if (!claim.place?.error && !claim.keeper) this.#log(`${claim.error?.message}`);
+    if (!claim.place?.error && !claim.keeper) this.#settings.log(`${claim.error?.message}`);
   }
 
   /** @param {Claim} claim a wait, which may be sent again */
@@ -330,34 +306,54 @@ export class Session {
     this.claims.delete(claim.id);
     claim.free();
     this.adjustRef();
+    this.#resumption?.workEnded();
     this.#retireIfEmpty();
   }
 
   #retireIfEmpty() {
-    if (this.#failure && !this.claims.size && !this.#pins.size) this.#emptied.fire();
+    if (!this.#failure) return;
+    if (!this.#hasWork()) this.#resumption?.stop();
+    if (!this.claims.size && !this.#pins.size) this.#emptied.fire();
+  }
+
+  #hasWork() {
+    for (const claim of this.claims.values()) if (isKept(claim)) return true;
+    return false;
   }
 
   /** @param {object} message */
   #send(message) {
-    if (this.opened && !this.#closing && !this.#failure) this.#socket.write(line(message));
+    if (this.opened && !this.#closing) this.#stream.send(message);
   }
 
   /** @param {unknown} cause */
   #giveUp(cause) {
-    if (this.#failure) return;
     this.#failure = this.#sidecar.failure(cause);
-    clearInterval(this.#pings);
     this.#expiry.clear();
     const waits = [...this.claims.values()].filter((claim) => !claim.granted && !claim.dropped);
     for (const claim of waits) this.#detach(claim);
     this.#listener.givenUp(this.#failure, waits);
     this.#loseAll(this.#failure);
+    if (this.#hasWork()) this.#resume();
     this.#retireIfEmpty();
+  }
+
+  #resume() {
+    const kept = () => [...this.claims.values()].filter(isKept);
+    this.#resumption = new Resumption(this.#sidecar, {
+      open: { namespace: this.#settings.namespace, resume: { sessionId: this.#key, secret: this.#secret } },
+      ttlMs: this.ttlMs,
+      pingMs: this.#pingMs,
+      witness: this.#witness,
+      tokens: () => kept().flatMap((claim) => claim.fences.map(({ fencingToken }) => fencingToken)),
+      expired: () => kept().forEach((claim) => claim.revoke()),
+    });
   }
 
   /** No time limit applies, because a session does not expire while the cluster has no leader. */
   async #retire() {
-    this.#socket.destroy();
+    clearInterval(this.#pings);
+    this.#witness.close();
     while (this.#key !== "0") {
       try {
         await this.#sidecar.callOnce("SessionService/CloseSession", { sessionId: this.#key }, CLOSE_MS);
@@ -370,37 +366,24 @@ export class Session {
   }
 }
 
-/** @param {object} message */
-function line(message) {
-  return `${JSON.stringify(message)}\n`;
+/**
+ * Whether the session must stay for this claim.
+ * @param {Claim} claim
+ */
+function isKept({ guardsWork, granted, dropped, revoked }) {
+  return guardsWork && granted && !dropped && !revoked;
+}
+
+/**
+ * A forgotten release must not keep the process alive, and neither must work that ignores its signal. The drop of a
+ * place in a group is confirmed only after such work.
+ * @param {Claim} claim
+ */
+function keepsProcessAlive({ dropped, ended, isPlain, target }) {
+  return dropped ? target !== "group" : !ended && !isPlain;
 }
 
 /** @param {number} ms */
 export function duration(ms) {
   return `${(ms / 1000).toFixed(3)}s`;
-}
-
-/**
- * Lets the sidecar see that no proxy lies between. It then frees the holds of a dead process before their TTL.
- * @param {import("node:net").Socket} socket
- */
-function describe({ localAddress = "", localPort }) {
-  let hostName = "";
-  try {
-    hostName = readFileSync("/proc/sys/kernel/hostname", "utf8").trim();
-  } catch {
-    // Only Linux has this file.
-  }
-  // A sidecar listens only on loopback, so no other IPv6 address can match.
-  const ip = localAddress === "::1" ? [...Array(15).fill(0), 1] : localAddress.split(".").map(Number);
-  return { hostName, ip: Buffer.from(ip).toString("base64"), port: localPort };
-}
-
-/**
- * A sidecar before release 0.9.0 would refuse the whole stream because of these fields of a group.
- * @param {any} request
- */
-function withoutTimes(request) {
-  const times = { finishWithin: undefined, settleAfter: undefined, returnWithin: undefined };
-  return { ...request, group: { ...request.group, ...times } };
 }

@@ -26,7 +26,7 @@ export async function startSidecar() {
   /** @type {Client[]} */
   const clients = [];
   const stop = async () => {
-    await Promise.all(clients.map((client) => client.close()));
+    await Promise.all(clients.map((client) => client.close({ force: true })));
     child.stdin.end();
     await exited;
   };
@@ -36,7 +36,7 @@ export async function startSidecar() {
     /** The address for this package. */
     httpEndpoint,
     /**
-     * Returns a client that `stop()` closes. By default, each has a new namespace.
+     * Returns a client that `stop()` closes by force. By default, each has a new namespace.
      * @param {import("./client.js").ClientOptions} [options]
      */
     client(options) {

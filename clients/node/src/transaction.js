@@ -1,7 +1,7 @@
 import { toBase64, toName, toNumber } from "./data.js";
 import { check, checkType, invalid, show } from "./errors.js";
 import { claimOf, Grant } from "./hold.js";
-import { convert, readOptions } from "./options.js";
+import { readOptions } from "./options.js";
 
 /** @import { Change, Condition, Entry, Operation, Result, Value } from "./values.js" */
 
@@ -19,19 +19,18 @@ export function toRange(kind, name) {
 /** @param {Condition} condition */
 export function toCompare(condition) {
   checkType("a condition", condition, "object");
-  const { key: named, is = "==", ...given } = /** @type {any} */ (condition);
-  const key = toName("key", convert("a condition", "key", named));
+  const { key, is = "==", ...given } = /** @type {any} */ (condition);
+  toName("key", key);
   check(typeof is === "string" && Object.hasOwn(RELATIONS, is), `the relation is ${show(is)}; allowed: ==, !=, < and >`);
   const [field, ...others] = Object.keys(given);
   const known = ["revision", "createRevision", "version", "value", "exists"].includes(field) && !others.length;
   check(known, `the condition on "${key}" needs exactly one of revision, createRevision, version, value and exists`);
   if (field === "exists") {
     check(is === "==", `the condition on "${key}" has is beside exists; use only exists, with true or false`);
-    const exists = convert("a condition", "exists", given.exists);
-    checkType("exists", exists, "boolean");
-    return { key, exists };
+    checkType("exists", given.exists, "boolean");
+    return { key, exists: given.exists };
   }
-  const operand = field === "value" ? toBase64(convert("a condition", "value", given.value)) : toNumber(field, given[field]);
+  const operand = field === "value" ? toBase64(given.value) : toNumber(field, given[field]);
   return { key, relation: RELATIONS[is], [field === "revision" ? "modRevision" : field]: operand };
 }
 
@@ -46,7 +45,7 @@ export function toOperation(operation) {
   if (kind === "get") return { read: toRange("key", name) };
   if (kind === "list") return { read: { ...toRange("prefix", name), limit: toNumber("limit", limit, 2n ** 31n - 1n) } };
   const boundSessionId = boundTo === undefined ? undefined : sessionKeyOf(boundTo);
-  return { put: { key: toName("key", convert("the operation put", "key", name)), value: toBase64(value), boundSessionId } };
+  return { put: { key: toName("key", name), value: toBase64(value), boundSessionId } };
 }
 
 /**
@@ -55,7 +54,7 @@ export function toOperation(operation) {
  */
 function sessionKeyOf(grant) {
   if (!(grant instanceof Grant)) throw invalid(`boundTo is ${show(grant)}; use a hold`);
-  grant.ensureHeld();
+  claimOf(grant).ensureHeld();
   return claimOf(grant).session?.key();
 }
 

@@ -103,15 +103,18 @@ export class Attempt {
 
   /**
    * @template T
+   * @param {import("./scope.js").Scope} scope
    * @param {(tx: Tx) => T | Promise<T>} work
    * @returns {Promise<T | Conflict>}
    */
-  async run(work) {
+  async run(scope, work) {
     try {
-      const result = await work(this.#newTx());
-      if (this.#failure) throw this.#failure;
+      const result = await scope.run(() => work(this.#newTx()));
+      this.checkCalls();
       check(!this.#unfinished, "The function of transact has ended before one of its reads. Await each tx.get.");
       check(!this.#unawaited.size, "The function of transact has never awaited one of its reads. Await each tx.get.");
+      const task = scope.unfinishedTask();
+      check(!task, `The function of transact has ended while one of its tasks still waits ${task}. Await all its work.`);
       return result;
     } catch (error) {
       if (this.#failure instanceof RevisionCompacted) return new Conflict(this.#failure);
@@ -119,6 +122,11 @@ export class Attempt {
     } finally {
       this.#hasEnded = true;
     }
+  }
+
+  /** Throws the first error of a call of `tx`. A call that came too late counts until the writes are sent. */
+  checkCalls() {
+    if (this.#failure) throw this.#failure;
   }
 
   /** @returns {Tx} */
@@ -162,8 +170,8 @@ export class Attempt {
    * @param {() => void} [action]
    */
   #call(name, key, surplus, action) {
-    if (this.#hasEnded) throw invalid(`${name} was called after the function of transact had ended. Await all its work.`);
     try {
+      check(!this.#hasEnded, `${name} was called after the function of transact had ended. Await all its work.`);
       readOptions(name, undefined, surplus);
       toName("key", key);
       action?.();

@@ -4,7 +4,8 @@ import { Cache } from "./cache.js";
 import { toBase64, toData, toName, toNumber } from "./data.js";
 import { check, checkType, RevisionCompacted, SynodError } from "./errors.js";
 import { Fencing } from "./fences.js";
-import { convert, readOptions, warnOnce } from "./options.js";
+import { readOptions } from "./options.js";
+import { Scope } from "./scope.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
 import { Attempt, Conflict, repeat } from "./updates.js";
 import { readBatches, views } from "./watch.js";
@@ -12,7 +13,6 @@ import { readBatches, views } from "./watch.js";
 /** @import { Candidate } from "./candidate.js" */
 /** @import { WatchOptions } from "./client.js" */
 /** @import { Grant, Hold, LockSet, PortableFence } from "./hold.js" */
-/** @import { Filled } from "./overloads.js" */
 /** @import { Tx } from "./updates.js" */
 
 const PAGE_KEYS = 1000;
@@ -41,6 +41,13 @@ const PAGE_KEYS = 1000;
 /**
  * A candidate stands for the leadership that it has when the call begins. On a standby, the code of the error is NOT_LEADER.
  * @typedef {Hold | LockSet | Candidate | Fence | PortableFence | (Hold | LockSet | Candidate | Fence | PortableFence)[]} Fences
+ */
+/**
+ * The options O of the type Known, in which no fence, revision or condition is written that may be undefined.
+ * @template O, Known
+ * @typedef {Known & {
+ *   [K in keyof O]: K extends "signal" | "size" | "then" | "otherwise" ? unknown : K extends keyof Known ? NonNullable<Known[K]> : never
+ * }} Filled
  */
 /** @typedef {{ whileHeld?: Fences }} FenceOptions */
 /**
@@ -117,13 +124,14 @@ export class Values {
 
   /**
    * Returns the value of a key, or undefined if the key does not exist.
+   * @template O
    * @param {string} key
-   * @param {ReadOptions} [options]
+   * @param {Filled<O, ReadOptions>} [options]
    * @returns {Promise<Value | undefined>}
    */
   async get(key, options) {
     const { atRevision = 0n } = readOptions("get", options, arguments[2]);
-    const { found, value } = await this.#read(toName("key", convert("get", "key", key)), toNumber("atRevision", atRevision));
+    const { found, value } = await this.#read(toName("key", key), toNumber("atRevision", atRevision));
     return found ? toValue(value) : undefined;
   }
 
@@ -133,15 +141,15 @@ export class Values {
    */
   async keys(prefix = "") {
     readOptions("keys", arguments[1], arguments[2]);
-    if (prefix === null) warnOnce("The prefix of keys is null, so it lists all keys. Pass a string.");
-    const { entries } = await this.#list({ ...listRequest(prefix ?? "", PAGE_KEYS, 0n), keysOnly: true });
+    const { entries } = await this.#list({ ...listRequest(prefix, PAGE_KEYS, 0n), keysOnly: true });
     return entries.map(({ key }) => key);
   }
 
   /**
    * Returns all keys with a prefix and their values, at one revision: by default the newest.
+   * @template O
    * @param {string} [prefix]
-   * @param {ReadOptions} [options]
+   * @param {Filled<O, ReadOptions>} [options]
    * @returns {Promise<Listing>}
    */
   async list(prefix = "", options) {
@@ -152,8 +160,9 @@ export class Values {
   /**
    * Like `list`, in pages of at most `size` keys and about 1 MiB, which are read one by one. It throws a
    * RevisionCompacted if the history of their revision is gone before the last page.
+   * @template O
    * @param {string} [prefix]
-   * @param {PageOptions} [options]
+   * @param {Filled<O, PageOptions>} [options]
    * @returns {AsyncGenerator<Listing, void>}
    */
   async *pages(prefix = "", options) {
@@ -163,14 +172,15 @@ export class Values {
 
   /**
    * Stores a value and returns its revision. If `ifRevision` differs, the code of the error is REVISION_MISMATCH.
+   * @template O
    * @param {string} key
    * @param {string | Uint8Array} value
-   * @param {Conditions} [conditions]
+   * @param {Filled<O, Conditions>} [conditions]
    * @returns {Promise<bigint>}
    */
   async put(key, value, conditions) {
     const { ifRevision, whileHeld } = readOptions("put", conditions, arguments[3]);
-    const request = { ...keyRequest(convert("put", "key", key), ifRevision), value: toBase64(convert("put", "value", value)) };
+    const request = { ...keyRequest(key, ifRevision), value: toBase64(value) };
     return BigInt((await this.#write("PutValue", request, new Fencing(whileHeld))).revision);
   }
 
@@ -179,20 +189,22 @@ export class Values {
    * somebody changes the key meanwhile, it starts again after a pause, so `change` may be called several times. After
    * the timeout, the code of the error is REVISION_MISMATCH. At most one result is stored, and after an error none,
    * unless the error has `maybeApplied`. The updates of one key in this client take turns.
+   * @template O
    * @param {string} key
    * @param {Update} change
-   * @param {FenceOptions} [conditions]
+   * @param {Filled<O, FenceOptions>} [conditions]
    * @returns {Promise<Value>}
    */
   async update(key, change, conditions) {
-    key = toName("key", convert("update", "key", key));
+    toName("key", key);
     checkType("change", change, "function");
+    Scope.checkOutside("update", this);
     const fencing = new Fencing(readOptions("update", conditions, arguments[3]).whileHeld);
     await this.#client.started();
     return repeat(this.#line, [key], async (deadline, _, turn) => {
       const { found, value } = await turn.during(this.#read(key, "0", deadline));
       const current = found ? toValue(value) : undefined;
-      const data = toData(convert("update", "value", await change(current?.data)));
+      const data = toData(await new Scope(this).run(() => change(current?.data)));
       try {
         const request = { ...keyRequest(key, current?.revision ?? 0n), value: data.toString("base64") };
         return { data, revision: BigInt((await turn.during(this.#write("PutValue", request, fencing))).revision) };
@@ -205,7 +217,8 @@ export class Values {
 
   /**
    * Like `update`, for up to 128 keys: `work` reads and writes through `tx`, and its writes are stored together if no key
-   * that it has read was changed meanwhile. Otherwise it is called again. This resolves to its result.
+   * that it has read was changed meanwhile. Otherwise it is called again. This resolves to its result. `work` must
+   * await all its tasks, and cannot call `update` or `transact` of this client.
    * @template T, O
    * @param {(tx: Tx) => T | Promise<T>} work
    * @param {Filled<O, FenceOptions>} [conditions]
@@ -214,16 +227,18 @@ export class Values {
   async transact(work, conditions) {
     checkType("the work", work, "function");
     check(!isGeneratorFunction(work), "the work is a generator, which would never run; use an async function");
+    Scope.checkOutside("transact", this);
     const fencing = new Fencing(readOptions("transact", conditions, arguments[2]).whileHeld);
     await this.#client.started();
     return repeat(this.#line, [], async (deadline, claim, turn) => {
       const attempt = new Attempt((key, atRevision) => turn.during(this.#read(key, atRevision, atRevision ? undefined : deadline)));
-      const result = await attempt.run(work);
+      const result = await attempt.run(new Scope(this, { tracksTasks: true }), work);
       if (result instanceof Conflict) return result;
       const { conditions, operations } = attempt;
       if (!operations.length && !fencing.forRequest().length) return result;
       const request = { compares: conditions.map(toCompare), success: operations.map(toOperation) };
       const writeDeadline = await claim(conditions.map(({ key }) => key));
+      attempt.checkCalls();
       const { succeeded } = await turn.during(this.#write("Commit", request, fencing, writeDeadline));
       const message = "Others always changed the keys of the transaction first, so it has stored nothing. Try again, or raise timeoutMs.";
       return succeeded ? result : new Conflict(new SynodError(message, "REVISION_MISMATCH"));
@@ -232,20 +247,22 @@ export class Values {
 
   /**
    * Deletes a key, and returns whether it existed.
+   * @template O
    * @param {string} key
-   * @param {Conditions} [conditions]
+   * @param {Filled<O, Conditions>} [conditions]
    * @returns {Promise<boolean>}
    */
   async delete(key, conditions) {
     const { ifRevision, whileHeld } = readOptions("delete", conditions, arguments[2]);
-    const request = keyRequest(convert("delete", "key", key), ifRevision);
+    const request = keyRequest(key, ifRevision);
     return (await this.#write("DeleteValue", request, new Fencing(whileHeld))).deleted;
   }
 
   /**
    * Deletes all keys with a prefix at one revision, and returns their number.
+   * @template O
    * @param {string} prefix
-   * @param {FenceOptions} [conditions]
+   * @param {Filled<O, FenceOptions>} [conditions]
    * @returns {Promise<number>}
    */
   async deletePrefix(prefix, conditions) {
@@ -255,7 +272,8 @@ export class Values {
 
   /**
    * Runs a transaction at one revision. Each of its lists has at most 128 items.
-   * @param {Transaction} transaction
+   * @template O
+   * @param {Filled<O, Transaction>} transaction
    * @returns {Promise<CommitResult>}
    */
   async commit(transaction) {
@@ -276,7 +294,7 @@ export class Values {
    * @returns {AsyncGenerator<Map<string, Value>, void>}
    */
   async *watch(prefix = "", options) {
-    yield* this.#client.follow(routeOf("watch", convert("watch", "prefix", prefix)), views, readOptions("watch", options, arguments[2]));
+    yield* this.#client.follow(routeOf("watch", prefix), views, readOptions("watch", options, arguments[2]));
   }
 
   /**
@@ -300,35 +318,27 @@ export class Values {
    * @returns {AsyncGenerator<Batch, void>}
    */
   async *batches(prefix = "", options) {
-    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]), (error) => {
-      throw error;
-    });
+    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]));
   }
 
   /**
-   * Like `batches`, but it yields each change by itself, and so does not show where a transaction ends. It may begin in
-   * the future, which is logged.
+   * Like `batches`, but it yields each change by itself, and so does not show where a transaction ends.
+   * @template O
    * @param {string} [prefix]
-   * @param {ChangeOptions} [options]
+   * @param {Filled<O, ChangeOptions>} [options]
    * @returns {AsyncGenerator<Change, void>}
    */
   async *changes(prefix = "", options) {
-    let isLogged = false;
-    const batches = this.#batches(convert("changes", "prefix", prefix), readOptions("changes", options, arguments[2]), ({ message }) => {
-      if (!isLogged) this.#client.log(message);
-      isLogged = true;
-    });
-    for await (const { changes } of batches) yield* changes;
+    for await (const { changes } of this.#batches(prefix, readOptions("changes", options, arguments[2]))) yield* changes;
   }
 
   /**
    * @param {string} prefix
    * @param {ChangeOptions} options
-   * @param {(error: SynodError) => void} onFuture
    */
-  #batches(prefix, { fromRevision = 0n, signal }, onFuture) {
+  #batches(prefix, { fromRevision = 0n, signal }) {
     const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
-    const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position, onFuture);
+    const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
     return this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
   }
 

@@ -76,18 +76,16 @@ export async function* views(messages) {
  * Yields the changes of each revision, and keeps the position at which the next stream must begin.
  * @param {AsyncIterable<any>} messages
  * @param {{ next: bigint, clusterId: string }} position
- * @param {(error: SynodError) => void} onFuture is called if the cluster is behind the position
  */
-export async function* readBatches(messages, position, onFuture) {
+export async function* readBatches(messages, position) {
   for await (const { created, changes, revision } of messages) {
-    // Older sidecars send no id.
     if (created?.clusterId && (position.clusterId ||= created.clusterId) !== created.clusterId) {
       const message = "The cluster was created again, so its revisions have another meaning. List the values again, and continue from there.";
       throw new RevisionCompacted(message, "REVISION_COMPACTED");
     }
     if (created && BigInt(revision) < position.next - 1n) {
       const message = `The changes begin at the revision ${position.next}, but the cluster is only at ${revision}. If it was created again, list the values again, and continue from there.`;
-      onFuture(new SynodError(message, "REVISION_FUTURE"));
+      throw new SynodError(message, "REVISION_FUTURE");
     }
     /** @type {Batch[]} */
     const batches = [];

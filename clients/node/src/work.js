@@ -62,5 +62,5 @@ export function finishAtTermination(claims) {
 
 function terminate() {
   if (process.listenerCount("SIGTERM") > 1) return void process.off("SIGTERM", terminate);
-  void Promise.all([...finishing].map((claims) => claims.close())).then(() => process.exit(TERMINATED));
+  void Promise.all([...finishing].map((claims) => claims.close({ exiting: true }))).then(() => process.exit(TERMINATED));
 }

@@ -6,6 +6,7 @@ import { Client, escape, LockLost, LockTimeout, SynodError } from "@synod/client
 import { breakLock, call, isLate, listen, namespace, PATIENCE_MS, queued, run, sidecar, synod, until } from "./fixture.js";
 import "./waits.js"; // in this process, so that all tests share one member
 import "./work.js";
+import "./endings.js";
 import "./jobs.js";
 import "./groups.js";
 import "./locate.js";
@@ -70,9 +71,10 @@ test("an aborted wait leaves the queue", async () => {
   await until(async () => !(await queued("a")));
 });
 
-test("closing frees the locks and ends the waits", async () => {
+test("closing signals the holders and ends the waits", async () => {
   const other = sidecar.client({ namespace });
   const hold = await other.lock("a");
+  hold.signal.addEventListener("abort", () => hold.release());
   await Promise.all([assert.rejects(other.lock("a"), { code: "CLIENT_CLOSED" }), other.close()]);
   assert.ok(hold.signal.aborted);
   await synod.lock("a", { waitMs: PATIENCE_MS });

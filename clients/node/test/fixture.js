@@ -6,6 +6,7 @@ import { connect, createServer } from "node:net";
 import { after, beforeEach } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
+import { LockTimeout } from "@synod/client";
 import { startSidecar } from "@synod/client/testing";
 
 export const PATIENCE_MS = 60_000;
@@ -37,7 +38,16 @@ export async function call(method, request) {
 export const breakLock = (name) => call("LockService/BreakLock", { name, reason: "a test" });
 /** On a busy machine, the answer may come too long after the limit of a wait. */
 export const isLate = (error) => error.name === "LockTimeout" || error.unavailable;
+export const isTaken = (name) => assert.rejects(synod.lock(name, { waitMs: 0 }), LockTimeout);
 export const queued = async (name) => (await call("LockService/GetLock", { name })).lock.queue.length;
+
+/** Starts a callback that runs until `finish()`. */
+export function begin(start) {
+  return new Promise((resolve, reject) => {
+    const done = start((hold) => new Promise((end) => resolve({ hold, finish: () => (end(), done) })));
+    done.catch(reject);
+  });
+}
 
 export async function listen(t, onConnection) {
   const server = createServer(onConnection).listen(0, "127.0.0.1");
@@ -52,6 +62,8 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
   const proxy = {
     down: false,
     refused: 0,
+    /** All that its clients have sent. */
+    sent: "",
     /** Is called when a new connection has sent its first bytes. */
     onRequest: undefined,
     cut: () => pairs.splice(0).flat().forEach((socket) => socket.destroy()),
@@ -65,7 +77,7 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
     const far = connect(target.split(":")[1], "127.0.0.1");
     near.on("error", () => {}).pipe(far).on("error", () => {}).pipe(near);
     pairs.push([near, far]);
-    near.once("data", () => proxy.onRequest?.());
+    near.on("data", (data) => (proxy.sent += data)).once("data", () => proxy.onRequest?.());
   });
   t.after(proxy.cut);
   proxy.endpoint = endpoint;

@@ -185,7 +185,7 @@ test("wrong use of a group says what to do", async () => {
 });
 
 async function startGroupScript(t) {
-  const script = await startScript(t, { opened: { groups: true, jobControl: true }, ttlMs: 1000 });
+  const script = await startScript(t, { ttlMs: 1000 });
   const take = async (kind) => {
     await until(() => script.requests.some((request) => request[kind]));
     return script.requests.splice(script.requests.findIndex((request) => request[kind]), 1)[0][kind];
@@ -207,10 +207,10 @@ async function startGroupScript(t) {
   };
 }
 
-test("a stuck block keeps its shard until its replica has left", async (t) => {
+test("a stuck block keeps its shard after its replica has left", async (t) => {
   const { client, group, admit, give, hold, send, take, requests, staysOpen } = await startGroupScript(t);
-  let shard = undefined;
-  const running = group.run((granted) => new Promise(() => (shard = granted)));
+  let [shard, finish] = [];
+  const running = group.run((granted) => new Promise((resolve) => ([shard, finish] = [granted, resolve])));
   const [place, stuck, waiting] = [await admit(), await give(3), await hold()];
   send({ stop: { id: stuck, reason: "MOVED", message: "" } });
   await until(() => shard?.signal.aborted);
@@ -219,7 +219,10 @@ test("a stuck block keeps its shard until its replica has left", async (t) => {
 
   await Promise.all([group.leave(), running]);
   assert.equal(shard.held, false);
-  for (const expected of [[place, undefined], [waiting, "JOB_OUTCOME_NOT_STARTED"], [stuck, "JOB_OUTCOME_LOST"]]) {
+  await staysOpen(25);
+  assert.deepEqual(requests.map(({ drop }) => drop.id), [place, waiting]);
+  finish();
+  for (const expected of [[place, undefined], [waiting, "JOB_OUTCOME_NOT_STARTED"], [stuck, "JOB_OUTCOME_SUCCEEDED"]]) {
     const { id, outcome } = await take("drop");
     assert.deepEqual([id, outcome], expected);
   }
@@ -289,12 +292,4 @@ test("a full state is logged once, and a missing right is an error of the first 
   await refused;
   await client.close();
   assert.equal(logged.length, 1);
-});
-
-test("a sidecar without groups gets no hold", async (t) => {
-  const { client, requests } = await startScript(t);
-  await assert.rejects(client.group("orders", { shards: 8 }).run(assert.fail), /0\.8\.0/);
-  await assert.rejects(client.group("web").join(), /0\.8\.0/);
-  await client.close();
-  assert.deepEqual(requests, []);
 });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { LockLost } from "@synod/client";
-import { call, logged, PATIENCE_MS, run as runProgram, synod, until } from "./fixture.js";
+import { begin, call, logged, PATIENCE_MS, run as runProgram, synod, until } from "./fixture.js";
 import { startScript } from "./script.js";
 
 /** Its last time is due for a new job, and the next one is almost never during a test. */
@@ -41,13 +41,6 @@ test("a failed run is recorded, and the job continues", async (t) => {
   assert.equal(logged.length, 2);
 });
 
-test("a sidecar without jobs gets no hold", async (t) => {
-  const { client, requests } = await startScript(t, { opened: {} });
-  await assert.rejects(client.runJob("report", "@daily", {}, assert.fail), /0\.4\.0/);
-  await client.close();
-  assert.deepEqual(requests, []);
-});
-
 test("a grant that crosses a close is not started", async (t) => {
   const { client, hold, grant, end, expectDrop, staysOpen } = await startScript(t);
   const work = t.mock.fn();
@@ -61,14 +54,16 @@ test("a grant that crosses a close is not started", async (t) => {
   assert.equal(work.mock.callCount(), 0);
 });
 
-for (const [outcome, stop] of [
-  ["SUCCEEDED", (signal) => once(signal, "abort")],
-  ["LOST", (signal) => sleep(PATIENCE_MS, undefined, { signal })],
+for (const [outcome, work, stop] of [
+  ["LOST", "returns", (run) => once(run.signal, "abort")],
+  ["LOST", "fails", ({ signal }) => sleep(PATIENCE_MS, undefined, { signal })],
+  ["SUCCEEDED", "is finished", (run) => once(run.signal, "abort").then(() => run.markFinished())],
+  ["LOST", "is finished and fails", (run) => once(run.signal, "abort").then(() => (run.markFinished(), run.ensureHeld()))],
 ]) {
-  test(`a closing client waits until the outcome ${outcome} is stored`, async (t) => {
+  test(`a closing client stores the outcome ${outcome} for a run that ${work} after its signal`, async (t) => {
     const { client, hold, grant, end, expectDrop, staysOpen } = await startScript(t);
-    const work = t.mock.fn((run) => stop(run.signal));
-    const ran = assert.rejects(client.runDue("report", "@daily", {}, work), LockLost);
+    const work = t.mock.fn(stop);
+    const ran = assert.rejects(client.runDue("report", "@daily", { finishWithinMs: 0 }, work), LockLost);
     const id = grant(await hold());
     await until(() => work.mock.callCount());
     const closing = client.close();
@@ -80,13 +75,6 @@ for (const [outcome, stop] of [
 }
 
 const lastRun = async () => (await call("JobService/ListJobs", {})).jobs[0].runs[0];
-
-test("a sidecar without job control gets no retries", async (t) => {
-  const { client, requests } = await startScript(t);
-  await assert.rejects(client.runJob("report", "@daily", { retries: 1 }, assert.fail), /0\.5\.0/);
-  await client.close();
-  assert.deepEqual(requests, []);
-});
 
 test("a job outlasts the limit of the sidecar and any thrown value, and logs both", async (t) => {
   const { client, hold, grant, end, confirm } = await startScript(t);
@@ -115,11 +103,11 @@ test("a run finishes after SIGTERM, with a client that still works", async () =>
   await assert.rejects(runProgram("module", `
     import { Client } from "@synod/client";
     const synod = new Client();
-    await synod.runDue("report", "${YEARLY}", { finishWithinMs: 600_000 }, async (run) => {
+    await synod.runDue("report", "${YEARLY}", {}, async (run) => {
       process.kill(process.pid, "SIGTERM");
       while (await synod.runDue("other", "${YEARLY}", {}, () => {}).then(() => true, () => false));
       await synod.put("done", "yes", { whileHeld: run });
-    });`), { code: 143 });
+    });`, { SYNOD_FINISH_SECONDS: "600" }), { code: 143 });
   assert.equal((await call("JobService/ListJobs", { prefix: "report" })).jobs[0].runs[0].outcome, "JOB_OUTCOME_SUCCEEDED");
 });
 
@@ -128,4 +116,33 @@ test("a process that exits during a run says so", async () => {
     import { Client } from "@synod/client";
     await new Client().runDue("report", "${YEARLY}", {}, () => process.exit(3));`),
   { code: 3, stderr: /exits during a run of the job "report"/ });
+});
+
+test("by default, a run gets 25 s after the close, and a malformed default is an error", async (t) => {
+  const { hold, finish } = await begin((work) => synod.runDue("report", YEARLY, {}, work));
+  const timers = t.mock.method(globalThis, "setTimeout");
+  const closing = synod.close();
+  assert.deepEqual([timers.mock.calls.map(({ arguments: [, ms] }) => ms), hold.signal.aborted], [[25_000], false]);
+  await Promise.all([finish(), closing]);
+  assert.equal((await lastRun()).outcome, "JOB_OUTCOME_SUCCEEDED");
+  const program = `import { Client } from "@synod/client";
+    await new Client().runJob("report", "@daily", {}, () => {});`;
+  await assert.rejects(runProgram("module", program, { SYNOD_FINISH_SECONDS: "5m" }), { stderr: /SYNOD_FINISH_SECONDS is "5m"/ });
+});
+
+test("after a stop by force, no run starts beside the work of the previous one", async (t) => {
+  const { client, hold, grant, end, confirm } = await startScript(t);
+  const begun = begin((work) => client.runDue("report", "@daily", {}, work));
+  const id = grant(await hold());
+  const { finish } = await begun;
+  const beside = client.runDue("report", "@daily", {}, assert.fail);
+  const next = await hold();
+  end(id, "STOPPED", "ABORTED");
+  await confirm(grant(next), "NOT_STARTED");
+  assert.equal(await beside, false);
+  await assert.rejects(finish(), LockLost);
+  const after = client.runDue("report", "@daily", {}, () => {});
+  await confirm(grant(await hold()), "SUCCEEDED");
+  assert.equal(await after, true);
+  await client.close();
 });

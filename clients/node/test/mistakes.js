@@ -2,15 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Client } from "@synod/client";
-import { sidecar, synod } from "./fixture.js";
+import { run, sidecar, synod } from "./fixture.js";
 
-function collectWarnings(t) {
-  const warnings = [];
-  t.mock.method(process, "emitWarning", (message) => warnings.push(message));
-  return warnings;
-}
-
-test("a mistake that would drop a guard or change a value is refused, and nothing is written", async () => {
+test("each mistake is refused, and nothing is written", async () => {
   const [whileHeld, key, candidate] = [await synod.lock("a"), await synod.bind("bound", ""), synod.candidate("e")];
   await synod.put("k", "1");
   const before = await synod.list();
@@ -81,55 +75,49 @@ test("a mistake that would drop a guard or change a value is refused, and nothin
     () => synod.commit({ then: [{ delete: undefined }] }),
     () => synod.commit({ then: [{ delete: "k", ifRevision: 1n }] }),
     () => synod.commit({ then: [{ put: "k", value: "v", boundTo: "a" }] }),
+    () => synod.put("k", "v", { whileHeld: undefined }),
+    () => synod.update("k", () => "v", { whileHeld: null }),
+    () => synod.commit({ then, whileHeld: [] }),
+    () => synod.delete("k", { ifRevision: undefined }),
+    () => synod.delete("k", { ifRevision: "0" }),
+    () => synod.commit({ when: [], then }),
+    () => synod.commit({ then: [{ put: "k", value: "v", boundTo: undefined }] }),
+    () => synod.pages("", { atRevision: undefined }).next(),
+    () => synod.changes("", { fromRevision: undefined, signal: AbortSignal.abort() }).next(),
+    () => synod.put("k", "v", { whileHold: 1 }),
+    () => sidecar.client({ timeout: 1 }),
+    () => new Client({ ttlMs: "5000.0" }),
+    () => new Client({ timeoutMs: 5000n }),
+    () => new Client({ identity: process.pid }),
+    () => new Client({ tokenFile: new URL("token", import.meta.url) }),
+    () => synod.put(7, "v"),
+    () => synod.put("k", JSON.parse(JSON.stringify(Buffer.from("v")))),
+    () => synod.commit({ when: [{ key: "k", exists: "true" }] }),
+    () => synod.lock("shared", { shared: 1, waitMs: 0 }),
+    () => synod.lock("b", { shared: "" }),
+    () => Promise.all(["k", "l"].map(synod.delete, synod)),
+    () => Promise.all(["e", "f"].map(synod.leader, synod)),
+    () => synod.put("k", "v", false),
+    () => synod.get("k", { whileHeld: { name: "a", token: 1n } }),
+    () => synod.update("k", () => "v", { ifRevision: undefined }),
+    () => synod.bind("k"),
+    () => synod.put("k", "v", { hold: whileHeld }),
+    () => synod.keys(null),
+    () => new Client({ namespace: "" }),
+    () => synod.close(true),
+    () => candidate.close({ force: true }),
   ]) {
     await assert.rejects(async () => mistake(), { name: "SynodError", code: /^(ARGUMENT|NAME)_INVALID$/ }, `${mistake}`);
   }
   assert.deepEqual((await synod.list()).entries, before.entries);
-  await synod.close();
+  await synod.close({ force: true });
 });
 
-test("a mistake that earlier releases accepted works, and warns once for each place", async (t) => {
-  const warnings = collectWarnings(t);
-  const then = [{ delete: "k" }];
-  for (const [word, mistake] of [
-    ["whileHeld", () => synod.put("k", "v", { whileHeld: undefined })],
-    ["whileHeld", () => synod.put("k", "v", { whileHeld: undefined })],
-    ["whileHeld", () => synod.update("k", () => "v", { whileHeld: null })],
-    ["whileHeld", () => synod.commit({ then, whileHeld: [] })],
-    ["ifRevision", () => synod.delete("k", { ifRevision: undefined })],
-    ["bigint", () => synod.delete("k", { ifRevision: "0" })],
-    ["when", () => synod.commit({ when: [], then })],
-    ["boundTo", () => synod.commit({ then: [{ put: "k", value: "v", boundTo: undefined }] })],
-    ["atRevision", () => synod.pages("", { atRevision: undefined }).next()],
-    ["fromRevision", () => synod.changes("", { fromRevision: undefined, signal: AbortSignal.abort() }).next()],
-    ["whileHold", () => synod.put("k", "v", { whileHold: 1 })],
-    ["timeout", () => sidecar.client({ timeout: 1 })],
-    ["number", () => new Client({ ttlMs: "5000.0" })],
-    ["number", () => new Client({ timeoutMs: 5000n })],
-    ["identity", () => new Client({ identity: process.pid })],
-    ["tokenFile", () => new Client({ tokenFile: new URL("token", import.meta.url) })],
-    ["key", async () => assert.equal(await synod.put(7, "v"), (await synod.get("7")).revision)],
-    ["value", () => synod.put("k", JSON.parse(JSON.stringify(Buffer.from("v"))))],
-    ["exists", () => synod.commit({ when: [{ key: "k", exists: "true" }] })],
-    ["shared", () => synod.lock("shared", { shared: 1, waitMs: 0 })],
-    ["shared", async () => (await synod.lock("exclusive", { shared: "" })).release()],
-    ["index", () => Promise.all(["k", "l"].map(synod.delete, synod))],
-    ["index", () => Promise.all(["e", "f"].map(synod.leader, synod))],
-    ["options", () => synod.put("k", "v", false)],
-    ["whileHeld", () => synod.get("k", { whileHeld: { name: "a", token: 1n } })],
-    ["ifRevision", () => synod.update("k", () => "v", { ifRevision: undefined })],
-    ["bind", async () => (await synod.bind("k")).release()],
-  ]) {
-    await mistake();
-    await mistake();
-    assert.equal(warnings.length, 1, `${mistake}`);
-    assert.match(warnings.pop(), new RegExp(`${word}.* The call is at .*/test/mistakes.js:\\d+`));
-  }
-  await synod.close();
+test("an empty SYNOD_NAMESPACE is refused", async () => {
+  const program = 'import { Client } from "@synod/client"; new Client({ namespace: "a" }); console.log("a"); new Client();';
+  await assert.rejects(run("module", program, { SYNOD_NAMESPACE: "" }), { stdout: "a\n", stderr: /SYNOD_NAMESPACE is empty/ });
 });
 
-test("a setting that is no guard may be empty", async (t) => {
-  const warnings = collectWarnings(t);
+test("a setting that is no guard may be empty", async () => {
   await sidecar.client({ log: undefined, ttlMs: null }).withLock("a", { waitMs: undefined, signal: null }, () => {});
-  assert.deepEqual(warnings, []);
 });

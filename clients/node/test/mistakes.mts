@@ -9,10 +9,15 @@ declare const maybe: bigint | undefined;
 
 synod.put("k", "v", conditions);
 synod.put("k", "v", { whileHeld: [candidate, hold, hold.fence satisfies PortableFence] });
-synod.put("k", "v", { whileHeld: candidate.hold, ifRevision: maybe }); // only deprecated
 synod.transact((tx: Tx) => tx.get("k"), { whileHeld: candidate }) satisfies Promise<Buffer | undefined>;
 synod.batches("", { fromRevision: 1n, signal: undefined });
 
+// @ts-expect-error
+synod.put("k", "v", { whileHeld: candidate.hold });
+// @ts-expect-error
+synod.delete("k", { ifRevision: maybe });
+// @ts-expect-error
+synod.get("k", { atRevision: maybe });
 // @ts-expect-error
 synod.transact(() => {}, { whileHeld: candidate.hold });
 // @ts-expect-error

@@ -118,7 +118,7 @@ test("the loss of a block reports its writes through a bound key", async () => {
 });
 
 test("a timeout of set reports the last refusal", async (t) => {
-  const { client, hold, grant, end } = await startScript(t, { opened: { boundKeys: true } });
+  const { client, hold, grant, end } = await startScript(t);
   const registered = client.register("k", "a");
   grant(await hold());
   const registration = await registered;
@@ -137,11 +137,11 @@ test("a registration returns after its session has ended", async () => {
   const { sessionId } = (await call("ElectionService/GetLeader", { name: "e" })).leader.claimant;
   await call("SessionService/CloseSession", { sessionId, force: true });
   await until(async () => (await synod.get("k")) && registration.isRegistered);
-  await synod.close();
+  await synod.close({ force: true });
 });
 
 test("a key that is deleted before its grant counts as stored, and a refusal is tried again", async (t) => {
-  const { client, hold, grant, end } = await startScript(t, { opened: { boundKeys: true } });
+  const { client, hold, grant, end } = await startScript(t);
   const registered = client.register("k", "a");
   end(await hold(), "DELETED", "FAILED_PRECONDITION");
   const registration = await registered;

@@ -20,7 +20,7 @@ async function inPod(t, variables = {}, options = {}) {
   process.env = { ...env, SYNOD_HTTP_ENDPOINT: sidecar.httpEndpoint, SYNOD_STARTUP_URL: url, ...variables };
   try {
     const client = new Client({ namespace, ...options });
-    t.after(() => client.close());
+    t.after(() => client.close({ force: true }));
     return { agent, client };
   } finally {
     process.env = env;

@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { call, namespace, sidecar, startProxy, synod, until } from "./fixture.js";
 
 const increment = (data) => `${Number(data ?? 0) + 1}`;
 const read = async (key) => (await synod.get(key))?.data.toString();
+
+function deferred() {
+  let resolve;
+  return { promise: new Promise((given) => (resolve = given)), resolve };
+}
 
 test("an update that always has conflicts lets the next one pass", async () => {
   const loser = synod.update("k", async (old) => {
@@ -81,9 +87,51 @@ test("updates and transactions of one key take turns in the order of their calls
 });
 
 test("a function that waits for another update of its key does not block it", async () => {
-  let inner;
-  await synod.update("a", async (data) => (await (inner ??= synod.update("a", increment)), increment(data)));
+  const { promise, resolve } = deferred();
+  const other = promise.then(() => synod.update("a", increment));
+  await synod.update("a", async (data) => (resolve(), await other, increment(data)));
   assert.equal(await read("a"), "2");
+});
+
+test("an update or a transaction inside another one is refused, and stores nothing", async () => {
+  const calls = [(work) => synod.update("a", async () => (await work(), "1")), (work) => synod.transact(async (tx) => (tx.put("b", "1"), work()))];
+  for (const outer of calls) {
+    for (const inner of calls) await assert.rejects(outer(() => inner(() => {})), { code: "ARGUMENT_INVALID", message: /inside/ });
+  }
+  assert.deepEqual(await synod.keys(), []);
+});
+
+test("an update may use another client, and start an update that runs after its function", async () => {
+  const { promise, resolve } = deferred();
+  let later;
+  await synod.update("a", async () => {
+    later = promise.then(() => synod.update("a", increment));
+    return (await sidecar.client().update("a", increment)).data;
+  });
+  await Promise.all([later, resolve()]);
+  assert.equal(await read("a"), "2");
+});
+
+test("a transaction whose function leaves a task behind stores nothing", async () => {
+  const { promise: never } = deferred();
+  for (const start of [
+    (tx) => ["b"].forEach(async (key) => tx.put(key, await never)),
+    (tx) => void never.then((value) => tx.put("b", value)),
+    (tx) => Promise.race([never.then(() => tx.delete("b")), tx.get("b")]),
+  ]) {
+    const work = async (tx) => (tx.put("a", "1"), await start(tx));
+    await assert.rejects(synod.transact(work), { code: "ARGUMENT_INVALID", message: /still waits at .*updates\.js/ });
+  }
+  assert.deepEqual(await synod.keys(), []);
+});
+
+test("a transaction may await calls that leave promises of their own behind", async () => {
+  await synod.transact(async (tx) => {
+    await Promise.all([call("ValueService/GetValue", { key: "a" }), synod.withLock("a", {}, () => tx.get("a")), await 1]);
+    await Promise.race([deferred().promise, sleep(1).finally(() => {})]);
+    for await (const page of synod.pages()) tx.put("a", `${page.entries.length}`);
+  });
+  assert.equal(await read("a"), "0");
 });
 
 test("the wait behind updates that succeed does not count against the timeout", async (t) => {

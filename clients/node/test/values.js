@@ -6,17 +6,10 @@ import { LockLost, RevisionCompacted } from "@synod/client";
 import { breakLock, listen, PATIENCE_MS, sidecar, startProxy, synod, until } from "./fixture.js";
 import { startScript } from "./script.js";
 
-test("an older sidecar gives a clear error for sets of locks and bound keys", async (t) => {
-  const { client } = await startScript(t);
-  await assert.rejects(client.lockAll(["a", "b"]), /too old .* 0\.9\.0/);
-  await assert.rejects(client.bind("k", ""), /too old .* 0\.9\.0/);
-  await client.close();
-});
-
 test("a candidate is a fence for the leadership that it has when the call begins", async () => {
   const candidate = synod.candidate("e");
   await assert.rejects(synod.put("k", "early", { whileHeld: candidate }), { code: "NOT_LEADER", maybeApplied: false });
-  const first = await candidate.waitUntilElected();
+  const first = await candidate.whileLeading({}, (hold) => hold);
   await synod.put("k", "first", { whileHeld: [candidate] });
   const change = async () => {
     await assert.rejects(candidate.whileLeading({}, assert.fail));
@@ -69,7 +62,7 @@ test("the loss at the end of await using reports a fenced write without an answe
 });
 
 test("a bind that ends without an answer may have stored its key", async (t) => {
-  const { client, hold, end } = await startScript(t, { opened: { boundKeys: true } });
+  const { client, hold, end } = await startScript(t);
   const refused = client.bind("k", "");
   end(await hold(), "STATE_FULL", "RESOURCE_EXHAUSTED");
   await assert.rejects(refused, { code: "STATE_FULL", maybeApplied: false });
@@ -83,7 +76,7 @@ test("a bind that ends without an answer may have stored its key", async (t) => 
 });
 
 test("sets that wait for one lock share a queue in the client", async (t) => {
-  const { client, next } = await startScript(t, { opened: { lockSets: true } });
+  const { client, next } = await startScript(t);
   const waits = Array.from({ length: 100 }, (_, i) => client.lockAll([`other/${i}`, "hot"]));
   const ended = Promise.allSettled([...waits, client.lock("unrelated")]);
   let sets = 0;
@@ -96,7 +89,7 @@ test("shared sets that wait do not keep another one from its free locks", async 
   await synod.lock("busy");
   const ended = Promise.allSettled(Array.from({ length: 8 }, () => synod.lockAll(["a", "busy"], { shared: true })));
   await synod.lockAll(["a", "free"], { shared: true, waitMs: PATIENCE_MS });
-  await Promise.all([synod.close(), ended]);
+  await Promise.all([synod.close({ force: true }), ended]);
 });
 
 test("changes continue where they were cut, but not in another cluster", async (t) => {

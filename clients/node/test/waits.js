@@ -52,7 +52,7 @@ test("a crowd at one lock takes turns, and does not hinder another lock", async 
   await assert.rejects(synod.lock("a", { waitMs: 0 }), LockTimeout);
   await assert.rejects(synod.lock("a", { waitMs: 1 }), isLate);
   await Promise.all([hold.release(), ...crowd.slice(0, 30)]);
-  await synod.close();
+  await synod.close({ force: true });
   assert.deepEqual(order.slice(0, 30), times(30, Number));
   assert.equal(await crowd.at(-1), "CLIENT_CLOSED");
 });
@@ -69,7 +69,7 @@ test("claims above the limit of the sidecar wait for space", async () => {
   await client.lock("a");
   await terms[0].release();
   await waiting;
-  await client.close();
+  await client.close({ force: true });
 });
 
 test("a thousand simultaneous writes succeed, and all pages of their keys are listed", async () => {

@@ -33,7 +33,6 @@ test("a watch and an observer outlast an outage, and report it", async (t) => {
   await client.close();
   await loops;
   await expect(false);
-  await synod.close();
 });
 
 test("a cache keeps its view through an outage and through errors of its listener", async (t) => {
@@ -87,14 +86,10 @@ test("a cache fails like a read at its start, and outlasts a later refusal", asy
   await assert.rejects(client.cache(), { code: "CLIENT_CLOSED" });
 });
 
-test("batches cannot begin in the future, and changes log it", async () => {
+test("batches and changes cannot begin in the future", async () => {
   const fromRevision = (await synod.put("k", "")) + 1_000_000n;
   await assert.rejects(synod.batches("", { fromRevision }).next(), { code: "REVISION_FUTURE" });
-  const change = synod.changes("", { fromRevision }).next();
-  await until(() => logged.length);
-  await synod.close();
-  assert.ok((await change).done);
-  assert.match(logged.join("\n"), /^.*the cluster is only at.*$/);
+  await assert.rejects(synod.changes("", { fromRevision }).next(), { code: "REVISION_FUTURE" });
 });
 
 test("a refusal, or an error of onCurrent, ends a watch", async () => {

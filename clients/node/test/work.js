@@ -4,20 +4,11 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { LockLost, LockTimeout } from "@synod/client";
 import { lastValueFrom, of } from "rxjs";
-import { call, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
+import { begin, call, isTaken, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
 
 /** No session of these tests ends by itself. */
 const ttlMs = 3_600_000;
 const patiently = { waitMs: PATIENCE_MS };
-const isTaken = (name) => assert.rejects(synod.lock(name, { waitMs: 0 }), LockTimeout);
-
-/** Starts a callback that runs until `finish()`. */
-function begin(start) {
-  return new Promise((resolve, reject) => {
-    const done = start((hold) => new Promise((end) => resolve({ hold, finish: () => (end(), done) })));
-    done.catch(reject);
-  });
-}
 
 test("the other tasks of a failed callback get their signal", async () => {
   let signal;
@@ -62,7 +53,7 @@ test("a session that was given up is closed when its work has ended", async (t) 
 test("a candidate does not wait behind its previous session", async (t) => {
   const proxy = await startProxy(t);
   const candidate = proxy.client({ ttlMs }).candidate("e");
-  const first = await candidate.waitUntilElected();
+  const first = await candidate.whileLeading({}, (hold) => hold);
   proxy.cut();
   await once(first.signal, "abort");
   assert.ok((await candidate.waitUntilElected(patiently)).token > first.token);
@@ -72,26 +63,18 @@ test("a candidate does not wait behind its previous session", async (t) => {
 test("closing a client signals, waits for callbacks, and then releases", async () => {
   const client = sidecar.client({ namespace, ttlMs });
   const { hold, finish } = await begin((work) => client.withLock("a", {}, work));
-  await client.lock("plain");
+  const plain = await client.lock("plain");
   let closed = false;
   const closing = client.close().then(() => (closed = true));
-  assert.ok(hold.signal.aborted);
+  assert.ok(hold.signal.aborted && plain.signal.aborted);
+  await isTaken("plain");
+  await plain.release();
   await synod.lock("plain", patiently);
   await client.put("progress", "saved");
   await isTaken("a");
   assert.equal(closed, false);
   await Promise.all([assert.rejects(finish(), { code: "CLIENT_CLOSED" }), closing]);
   await synod.lock("a", patiently);
-});
-
-test("closing waits at most one TTL for a callback", { timeout: PATIENCE_MS }, async (t) => {
-  const client = sidecar.client({ namespace, ttlMs });
-  await begin((work) => client.withLock("a", {}, work));
-  const timers = t.mock.method(globalThis, "setTimeout");
-  const closing = client.close();
-  timers.mock.calls.find(({ arguments: [, ms] }) => ms === ttlMs).arguments[0]();
-  await closing;
-  await synod.lock("a");
 });
 
 test("a callback can close its own candidate and client", { timeout: PATIENCE_MS }, async () => {
@@ -120,9 +103,9 @@ test("closing a candidate signals, waits for its callbacks, and then resigns", a
 
 test("a leader resigns and campaigns again if its main work fails, but not if a job fails", async () => {
   const candidate = sidecar.client({ namespace, ttlMs }).candidate("e");
-  const first = await candidate.waitUntilElected();
+  const first = await candidate.whileLeading({}, (hold) => hold);
   await assert.rejects(candidate.ifLeader(() => Promise.reject(new RangeError())), RangeError);
-  assert.ok(first.held);
+  assert.ok(await candidate.ifLeader(() => first.held));
   await assert.rejects(candidate.whileLeading({}, () => Promise.reject(new RangeError())), RangeError);
   assert.ok(first.signal.aborted);
   assert.ok((await candidate.waitUntilElected(patiently)).token > first.token);
