@@ -66,7 +66,7 @@ spec:
               drop: [ALL]
         - name: worker
           image: synod/sidecar:0.11.0-SNAPSHOT
-          command: [synodctl, elect, jobs/publish, --again, --]
+          command: [synodctl, election, run, jobs/publish, --again, --]
           args: [synodctl, kv, watch, config/, --prefix]
           resources:
             requests:

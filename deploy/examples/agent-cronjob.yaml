@@ -100,7 +100,7 @@ spec:
           containers:
             - name: app
               image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
-              command: [synodctl, lock, nightly, --]
+              command: [synodctl, lock, run, nightly, --wait, 0s, --]
               args: [synodctl, kv, put, nightly/done, "yes"]
               envFrom:
                 - configMapRef:

@@ -97,7 +97,7 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
-          command: [synodctl, elect, work, --again, --]
+          command: [synodctl, election, run, work, --again, --]
           args: [synodctl, kv, watch, jobs/, --prefix]
           envFrom:
             - configMapRef:

@@ -95,7 +95,7 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
-          command: [synodctl, lock, migrations, --wait, --]
+          command: [synodctl, lock, run, migrations, --]
           args: [synodctl, kv, put, schema/version, "7"]
           envFrom:
             - configMapRef:

@@ -38,7 +38,7 @@ spec:
           image: synod/sidecar:0.11.0-SNAPSHOT
           # The command after -- runs while this pod leads, and is stopped before another pod can lead. If it
           # writes to another system, it must send SYNOD_FENCING_TOKEN with each write.
-          command: [synodctl, elect, scheduler, --again, --]
+          command: [synodctl, election, run, scheduler, --again, --]
           args: [synodctl, kv, watch, jobs/, --prefix]
           resources:
             requests:

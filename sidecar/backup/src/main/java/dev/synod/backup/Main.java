@@ -2,6 +2,7 @@ package dev.synod.backup;
 
 import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.EmptyArguments;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.failure.Failure;
 import dev.synod.admin.output.Output;
@@ -112,6 +113,7 @@ public final class Main {
 
     private int run(ParseResult parsed) {
         try {
+            EmptyArguments.refuse(parsed);
             int status = new CommandLine.RunLast().execute(parsed);
             if (parsed.asCommandLineList().getLast().getExecutionResult() instanceof Result result) {
                 result.warnings().forEach(it -> Output.note(spec, "warning: " + it));
@@ -123,7 +125,7 @@ public final class Main {
             return status;
         } catch (CommandLine.ExecutionException e) {
             return failed(e.getCause() == null ? e : e.getCause());
-        } catch (OutOfMemoryError e) {
+        } catch (CommandException | OutOfMemoryError e) {
             return failed(e);
         }
     }

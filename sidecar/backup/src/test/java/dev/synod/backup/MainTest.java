@@ -186,6 +186,14 @@ final class MainTest {
     }
 
     @Test
+    void anEmptyStoreIsNotTreatedAsTheCurrentFolder(@TempDir Path folder) throws Exception {
+        Site site = new Site(folder, "http://127.0.0.1:1");
+        site.options.put("--store", "");
+
+        site.restoresNothing("--store is empty");
+    }
+
+    @Test
     void onlyAStoreThatListsNoBackupAllowsAnEmptyCluster(@TempDir Path folder) throws Exception {
         Site site;
         try (S3Server s3 = new S3Server(folder)) {

@@ -40,8 +40,7 @@ final class CommandFirst implements IParameterPreprocessor {
                 break;
             }
         }
-        // synodctl --version status, and lock --shared list -- ./job.sh with a lock called list, stay as they
-        // are
+        // synodctl --version status stays as it is
         if (ofGroups.stream().allMatch(command.getCommandSpec().optionsMap()::containsKey)) {
             arguments.clear();
             arguments.addAll(words.reversed());

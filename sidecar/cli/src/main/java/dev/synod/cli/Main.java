@@ -8,10 +8,6 @@ import dev.synod.cli.child.Children;
 import dev.synod.cli.cluster.WaitCommand;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Version;
-import dev.synod.cli.election.ElectionCommand;
-import dev.synod.cli.lock.LockCommand;
-import dev.synod.cli.session.SessionCommand;
-import dev.synod.cli.values.KvCommand;
 import dev.synod.cli.zookeeper.ZkCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -91,11 +87,7 @@ public final class Main {
     /** Creates the command line with all commands. */
     public static CommandLine commandLine() {
         CommandLine line = new CommandLine(new Synodctl());
-        LockCommand.keepFormerForms(below(line, "lock"));
-        SessionCommand.keepFormerForms(below(line, "session"));
-        KvCommand.keepFormerForms(below(line, "kv"));
         ZkCommand.addUnlistedForms(below(line, "zk"));
-        ElectionCommand.keepFormerForms(line);
         WaitCommand.describeTimeout(below(line, "wait"));
         return configured(line);
     }
@@ -132,13 +124,13 @@ public final class Main {
     }
 
     private static int run(ParseResult parsed) {
-        Slips.check(parsed);
         CommandLine line = parsed.commandSpec().commandLine();
         try {
+            Slips.check(parsed);
             int status = new CommandLine.RunLast().execute(parsed);
             line.getOut().flush();
             return status;
-        } catch (CommandException e) { // the help, the version or the end of the output could not be written
+        } catch (CommandException e) { // an argument is empty, or the output could not be written
             throw new ExecutionException(line, String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,6 +1,7 @@
 package dev.synod.cli;
 
-import dev.synod.cli.command.Notices;
+import dev.synod.admin.failure.EmptyArguments;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine;
@@ -10,17 +11,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Finds command lines that the parser accepts, although they would not do what they say. The usual cause is
- * a variable that is not set. A line that a script may use on purpose gets a warning, and others an error.
+ * Refuses command lines that the parser accepts, although they would not do what they say. The usual cause is
+ * a variable that is not set.
  */
 final class Slips {
-    /** The options for which an empty text selects something else. */
-    private static final Set<String> NAMING = Set.of("--namespace", "--zone");
+    /** The options that zero would turn off, as in {@code --token "${TOKEN:-0}"}. */
+    private static final Set<String> POSITIVE =
+            Set.of("--token", "--from", "--permits", "--attempts", "--time-limit", "--catch-up");
 
     private Slips() {}
 
     static void check(ParseResult parsed) {
-        refuseSwallowedCommand(parsed);
         List<CommandLine> chain = parsed.asCommandLineList();
         CommandLine command = chain.getLast();
         List<String> words = parsed.originalArgs();
@@ -29,36 +30,9 @@ final class Slips {
             refuseAccidentalHelp(command, own);
             return;
         }
-        chain.subList(0, chain.size() - 1).forEach(above -> checkMisplaced(above.getParseResult(), command));
-        warnOfEmptyOptions(command, own);
-        if (runsCommands(command) && own.size() < words.size()) {
-            warnOfMissingName(command, words.size() - own.size() - 1);
-        }
-    }
-
-    /**
-     * Rejects command lines such as {@code lock show -- ./job.sh}, where a lock has the name of a command.
-     * Otherwise that command would run instead of the job, and exit with 0.
-     */
-    private static void refuseSwallowedCommand(ParseResult parsed) {
-        List<CommandLine> chain = parsed.asCommandLineList();
-        int above = chain.size() - 2;
-        if (above < 0 || !parsed.originalArgs().contains("--") || !runsCommands(chain.get(above))
-                || runsCommands(chain.getLast())) {
-            return;
-        }
-        CommandLine meant = chain.get(above);
-        String name = chain.getLast().getCommandName();
-        String kind = meant.getCommandName().equals("lock") ? "lock" : "election";
-        throw new ParameterException(meant, """
-                %s %s is a command and takes nothing after --; if %s is the name of the %s, write synodctl \
-                %s run %s -- ./job.sh"""
-                .formatted(meant.getCommandSpec().qualifiedName(), name, name, kind, kind, name));
-    }
-
-    private static boolean runsCommands(CommandLine command) {
-        return command.getCommandSpec().positionalParameters().stream()
-                .anyMatch(each -> each.paramLabel().equals("COMMAND"));
+        EmptyArguments.refuse(parsed);
+        refuseZeros(command);
+        refuseMisplacedName(command, Math.max(0, words.size() - own.size() - 1));
     }
 
     /** The parser reads the value in {@code kv put key -hello} as {@code -h}, and then ignores all errors. */
@@ -69,57 +43,36 @@ final class Slips {
         }
     }
 
-    /** {@code lock} and {@code elect} have options of their own, which their subcommands never see. */
-    private static void checkMisplaced(ParseResult above, CommandLine command) {
-        String name = command.getCommandName();
-        if (!above.matchedPositionals().isEmpty()) {
-            throw new ParameterException(command, """
-                    '%s' has no effect before the command %s; write arguments after it, and a program after \
-                    --""".formatted(above.matchedPositionals().getFirst().stringValues().getFirst(), name));
-        }
-        for (OptionSpec option : above.matchedOptionsSet()) {
-            String flag = option.longestName();
-            if (command.getCommandSpec().findOption(flag) != null) {
-                throw new ParameterException(command,
-                        "%s has no effect before the command %s; write it after it".formatted(flag, name));
-            }
-            warn(command, "%s has no effect on the command %s".formatted(flag, name));
-        }
-    }
-
-    private static void warnOfEmptyOptions(CommandLine command, List<String> words) {
+    private static void refuseZeros(CommandLine command) {
         for (OptionSpec option : command.getParseResult().matchedOptionsSet()) {
-            String flag = option.longestName();
             Object value = option.getValue();
-            if (option.arity().max() == 0 && words.contains(flag + "=")) {
-                warn(command, "%s has an empty value, so it is off; write %s=false if you mean that"
-                        .formatted(flag, flag));
-            } else if (NAMING.contains(flag) && "".equals(value)) {
-                warn(command, "%s is empty; give it a value, or leave it out".formatted(flag));
-            } else if (flag.equals("--token") && Long.valueOf(0).equals(value)) {
-                warn(command, "--token is 0, so no token is checked; give a fencing token, or leave it out");
+            if (POSITIVE.contains(option.longestName())
+                    && (value instanceof Number number && number.longValue() <= 0
+                            || Duration.ZERO.equals(value))) {
+                throw new ParameterException(command, "%s is %s; give a value above 0, or leave it out"
+                        .formatted(option.longestName(), option.originalStringValues().getFirst()));
             }
         }
     }
 
     /**
-     * Without its name, {@code election run -- python job.py} takes part in the election {@code python}, and
-     * {@code lock run -- ./job.sh} is the older form for the lock {@code run}.
+     * If $NAME is not set, {@code lock run $NAME -- python job.py} would take the lock {@code python}, with
+     * or without the dashes. So they must stand exactly between the name and the command.
      */
-    private static void warnOfMissingName(CommandLine command, int wordsAfterDashes) {
-        List<PositionalParamSpec> given = command.getParseResult().matchedPositionalsSet().stream().toList();
-        if (given.size() != 2) {
+    private static void refuseMisplacedName(CommandLine command, int wordsAfterDashes) {
+        List<PositionalParamSpec> all = command.getCommandSpec().positionalParameters();
+        if (!all.stream().map(PositionalParamSpec::paramLabel).toList().equals(List.of("NAME", "COMMAND"))) {
             return;
         }
-        String name = given.getFirst().stringValues().getFirst();
-        boolean isAfterDashes = given.getLast().stringValues().size() < wordsAfterDashes;
-        boolean isCommand = command.getSubcommands().containsKey(name);
-        if (isAfterDashes ? !isCommand && !name.startsWith("-") : isCommand && name.equals("run")) {
-            warn(command, "the name is missing before --, so '%s' is used as the name".formatted(name));
+        int programWords = all.getLast().originalStringValues().size();
+        if (programWords > wordsAfterDashes) {
+            throw new ParameterException(command, "'%s' is not expected here; write NAME -- COMMAND"
+                    .formatted(all.getLast().originalStringValues().getFirst()));
         }
-    }
-
-    private static void warn(CommandLine command, String message) {
-        Notices.of(command.getCommandSpec()).accept("warning: " + message);
+        // A name that begins with - can only stand after the dashes.
+        if (programWords < wordsAfterDashes
+                && !all.getFirst().originalStringValues().getFirst().startsWith("-")) {
+            throw new ParameterException(command, "the name is missing before --");
+        }
     }
 }

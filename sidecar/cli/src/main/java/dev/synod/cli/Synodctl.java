@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Examples:",
             "  synodctl dev -f examples/minimal.yaml",
-            "  synodctl lock run orders/42 -- ./migrate.sh",
+            "  synodctl lock run site -- ./publish.sh",
             "  synodctl kv put config/level debug"})
 final class Synodctl implements Runnable {
     @Spec CommandSpec spec = CommandSpec.create();

@@ -30,8 +30,8 @@ final class CommandFirstTest {
         "--timeout 9s lock --ttl 8s run a -- ls -l,    lock run a --ttl 8s --timeout 9s -- ls -l",
         "lock --endpoint x --reason r break a,         lock break a --endpoint x --reason r",
         "--endpoint lock lock list,                    lock list --endpoint lock",
-        "--endpoint x lock a --wait 5s -- true,        lock a --wait 5s --endpoint x -- true",
-        "--endpoint x elect leader a,                  elect leader a --endpoint x",
+        "--endpoint x lock run a --wait 5s -- true,    lock run a --wait 5s --endpoint x -- true",
+        "--endpoint x election show a,                 election show a --endpoint x",
         "--help kv get,                                kv get --help",
         "kv -h get,                                    kv get --help"})
     void anOptionBeforeTheCommandMeansTheSameAsAfterIt(String before, String after) {
@@ -40,8 +40,6 @@ final class CommandFirstTest {
 
     @Test
     void anOptionThatOnlyTheGroupHasStaysWithIt() {
-        assertThat(meaning("lock --shared list -- ./job.sh"))
-                .isEqualTo(meaning("lock --shared -- list ./job.sh"));
         assertThat(Run.of("--version", "status").out()).startsWith("synodctl ").hasLineCount(1);
     }
 

@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -86,13 +84,6 @@ final class CommandLineDocumentTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"--help,elect", "lock --help,ls", "lock --help,--wait", "session --help,ls",
-        "kv --help,del", "zk --help,list"})
-    void olderFormsAreNotInTheHelp(String line, String word) {
-        assertThat(Run.of((Object[]) line.split(" ")).out()).doesNotContainPattern("(?m)^ +" + word + "\\b");
-    }
-
     @Test
     void theTimeoutOfWaitLimitsAllAttempts() {
         assertThat(Run.of("wait", "--help").out()).contains("How long to keep trying")
@@ -134,8 +125,8 @@ final class CommandLineDocumentTest {
     @Test
     void anArgumentWithAnAtSignIsNotReadAsAFile(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("body.json"), "a b");
-        String[] line = {"lock", "post", "--", "curl", "-d", "@" + file, "@@x"};
-        CommandLine lock = Main.commandLine().parseArgs(line).subcommand().commandSpec().commandLine();
+        String[] line = {"lock", "run", "post", "--", "curl", "-d", "@" + file, "@@x"};
+        CommandLine lock = Main.commandLine().parseArgs(line).asCommandLineList().getLast();
         List<String> command = lock.getCommandSpec().positionalParameters().getLast().getValue();
         assertThat(command).containsExactly("curl", "-d", "@" + file, "@@x");
     }

@@ -1,6 +1,7 @@
 package dev.synod.cli;
 
 import dev.synod.admin.output.Output;
+import dev.synod.cli.child.Children;
 import dev.synod.node.testing.PortBlock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import picocli.CommandLine;
@@ -40,11 +42,20 @@ public record Run(int status, String out, String err) {
 
     /** Starts a command line in a JVM that a test can signal. */
     public static Process inOwnProcess(List<String> line) throws IOException {
+        return inOwnProcess(line, Map.of());
+    }
+
+    /** The same with further environment variables. */
+    public static Process inOwnProcess(List<String> line, Map<String, String> variables) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
         command.addAll(line);
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        builder.environment().putAll(variables);
+        synchronized (Children.class) { // or it could inherit the mark of a command that another test starts
+            return builder.start();
+        }
     }
 
     /** Runs a command line with this standard output. */

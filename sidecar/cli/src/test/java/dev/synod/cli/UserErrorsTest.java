@@ -60,7 +60,7 @@ final class UserErrorsTest {
         String here = whole.endpoint();
         Path token = folder.resolve("token");
         for (int i = 0; i < 2; i++) {
-            Run.of("lock", "fenced", "--endpoint", here, "--timeout", "30s", "--", "sh", "-c",
+            Run.of("lock", "run", "fenced", "--endpoint", here, "--timeout", "30s", "--", "sh", "-c",
                     "[ -e " + token + " ] || echo $SYNOD_FENCING_TOKEN > " + token);
         }
         known = Map.of("here", here,
@@ -122,26 +122,28 @@ final class UserErrorsTest {
         "bogus                                               ; Unknown command: 'bogus' | synodctl --help",
         "kv put a b --if-revision ''                         ; --if-revision | '' is not a long",
         "kv put a b --if-revision 1 --if-revision 2          ; --if-revision | only once",
-        "kv put a b --fence ''                               ; --fence is | lock:NAME:TOKEN",
-        "kv txn --if '' --put a=b                            ; --if is '' | KEY exists",
+        "kv put a b --fence ''                               ; --fence is empty",
+        "kv txn --if '' --put a=b                            ; --if is empty",
         "kv put a -hello                                     ; write -- before such an argument",
-        "lock -n other --wait 1s break a --reason x          ; --namespace has no effect before | break",
-        "lock a break b --reason x                           ; 'a' has no effect before | break",
+        "lock -n other --wait 1s break a --reason x          ; Unknown option: '--wait'",
+        "lock X -- true                                      ; Unknown command: 'X' | lock --help",
+        "volume verify ''                                    ; the argument DIR is empty",
+        "job                                                 ; Missing required subcommand | job --help",
         "kv get a b                                          ; Unexpected argument: 'b' | kv get --help",
         "--endpoint x status                                 ; --endpoint x is for | --admin HOST:PORT",
         "session close abc                                   ; 'abc' is not a long",
         "kv get a --timeout soon                             ; 'soon' is not a duration | such as 250ms",
         "kv get a --timeout 0s                               ; --timeout is 0",
-        "lock                                                ; the name of the lock is missing",
-        "lock a; there is no command to run | write it after --",
-        "lock a --wait soon -- true                          ; --wait is 'soon' | such as 250ms",
-        "lock a --permits 70000 -- true                      ; --permits is 70000 | 1 to 65536",
-        "lock a --shared --permits 2 -- true  ; --shared and --permits cannot be used together",
+        "lock run                                            ; the name of the lock is missing",
+        "lock run a; there is no command to run | write it after --",
+        "lock run a --wait soon -- true                      ; 'soon' is not a duration | such as 250ms",
+        "lock run a --permits 70000 -- true                  ; --permits is 70000 | 1 to 65536",
+        "lock run a --shared --permits 2 -- true ; --shared and --permits cannot be used together",
         "lock break a                                        ; '--reason=TEXT'",
-        "elect --id x                                        ; the name of the election is missing",
+        "election run --id x                                 ; the name of the election is missing",
         "kv put a b --fence lock:1                           ; --fence is lock:1 | lock:NAME:TOKEN",
         "kv get a --endpoint 'x y'; the endpoint is 'x y' | host:port and unix:///path",
-        "lock a --endpoint 'x y' -- true; the endpoint is 'x y' | host:port and unix:///path",
+        "lock run a --endpoint 'x y' -- true; the endpoint is 'x y' | host:port and unix:///path",
         "status --admin 'x y'                                ; the admin port is 'x y' | host:port",
         "status --tls-cert cert.pem; --tls-cert, --tls-key and --tls-ca must be given together",
         "backup -o b; Unknown option: '-o' | backup --help",
@@ -152,16 +154,6 @@ final class UserErrorsTest {
         "demo --rounds -1                                    ; --rounds is -1 | 0, for no limit",
         "dev                                                 ; nothing to run | -f | --",
         "dev --publish --members 127.0.0.1:1                 ; --publish | --members | use one",
-        "lock ls -- true                                     ; lock ls is a command | lock run ls --"
-                + " ./job.sh",
-        "lock --wait 5s show -- true                         ; lock show is a command | lock run show --",
-        "lock break --reason x -- true                       ; lock break is a command | lock run break --",
-        "elect leader -- true                                ; elect leader is a command | election run"
-                + " leader --",
-        "elect --id x observe -- true                        ; elect observe is a command | election run"
-                + " observe --",
-        "elect resign -- true                                ; elect resign is a command | election run"
-                + " resign --",
     })
     void anInvalidCommandLineExitsWith64(String line, String said) {
         assertSaid(line, 64, said);
@@ -169,50 +161,78 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "lock 'a b' --endpoint {here} -- true                ; the name of the lock is | a b | allowed: one",
-        "lock {long-name} --endpoint {here} -- true; the name of the lock is | of 257 characters |"
+        "lock run 'a b' --endpoint {here} -- true            ; the name of the lock is | a b | allowed: one",
+        "lock run {long-name} --endpoint {here} -- true; the name of the lock is | of 257 characters |"
                 + " at most 256",
-        "elect 'a b' --id x --endpoint {here} -- true; the name of the election is | a b | allowed: one",
-        "elect a --id '' --endpoint {here} -- true           ; the name of the candidate is | allowed: one",
-        "lock a -n x/y --endpoint {here} -- true             ; the namespace | x/y | one name without a /",
-        "lock a --ttl 1ms --endpoint {here} -- true          ; ttl is 1 ms | allowed: 1000 to 3600000 ms",
+        "election run 'a b' --id x --endpoint {here} -- true; the name of the election is | a b | allowed: one",
+        "election run a --id '' --endpoint {here} -- true    ; --id is empty",
+        "lock run a -n x/y --endpoint {here} -- true         ; the namespace | x/y | one name without a /",
+        "lock run a --ttl 1ms --endpoint {here} -- true      ; ttl is 1 ms | allowed: 1000 to 3600000 ms",
         "kv get 'a b' --endpoint {here}                      ; a b | is not a valid name | NAME_INVALID",
         "kv get {long-name} --endpoint {here}; is not a valid name | 1 to 256 characters | NAME_INVALID",
         "kv get a -n x/y --endpoint {here}                   ; x/y | NAME_INVALID",
         "kv put a b --if-revision -1 --endpoint {here}       ; -1 | allowed: 0 and more",
         "lock show 'a b' --endpoint {here}                   ; a b | NAME_INVALID",
-        "elect leader 'a b' --endpoint {here}                ; a b | NAME_INVALID",
-        "lock a --endpoint {here} -- ./nothing               ; ./nothing | cannot be run",
+        "election show 'a b' --endpoint {here}               ; a b | NAME_INVALID",
+        "lock run a --endpoint {here} -- ./nothing           ; ./nothing | cannot be run",
     })
     void anInvalidNameOrNumberExitsWith64(String line, String said) {
         assertSaid(line, 64, said);
     }
 
-    @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {
-        "lock --endpoint {here} -- ls sh -c 'exit 7'",
-        "elect --id x --endpoint {here} -- leader sh -c 'exit 7'"})
-    void aLockWithTheNameOfACommandWorksWithTheDashesFirst(String line) {
-        Run run = run(line);
-        assertThat(run.status()).as(run.err()).isEqualTo(7);
-    }
-
+    /** Without the check, each of these lines would reach the member, and most would succeed. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "kv put warned b --namespace '' --endpoint {here}    ; 0 ; --namespace is empty",
-        "kv txn --else-put a=b --endpoint {here}             ; 0 ; there is no --if",
-        "lock break nope --token 0 --reason x --endpoint {here} ; 1 ; --token is 0",
-        "election transfer nope --to x --token 0 --endpoint {here} ; 1 ; --token is 0",
-        "job prune --idle 9d --dry-run= --endpoint {here}    ; 0 ; --dry-run has an empty value",
-        "job prune '' --idle 9d --endpoint {here}            ; 0 ; the prefix is empty",
-        "lock --shared show nope --endpoint {here}           ; 1 ; --shared has no effect",
-        "lock run --endpoint {here} -- true                  ; 0 ; the name is missing before --, so 'run'",
-        "election run --id x --endpoint {here} -- env true   ; 0 ; the name is missing before --, so 'env'",
+        "kv put slip b --namespace ''                        ; --namespace is empty",
+        "kv delete slip -n=                                  ; --namespace is empty",
+        "kv put slip b --token-file ''                       ; --token-file is empty",
+        "kv txn --else-put slip=b                            ; there is no --if",
+        "kv watch slip --from 0                              ; --from is 0",
+        "lock break nope --token 0 --reason x                ; --token is 0",
+        "lock watch a --max-outage none                      ; --max-outage needs --allow-gaps",
+        "election transfer nope --to x --token 0             ; --token is 0",
+        "election resign nope --id ''                        ; --id is empty",
+        "job prune --idle 9d --dry-run=                      ; --dry-run is empty",
+        "job prune '' --idle 9d                              ; the prefix is empty",
+        "lock --shared show nope                             ; Unknown option: '--shared'",
+        "lock run -- true                                    ; the name is missing before --",
+        "lock run '' -- true                                 ; the argument NAME is empty",
+        "lock run env true                                   ; 'true' is not expected here",
+        "lock run a env -- true                              ; 'env' is not expected here",
+        "lock run a --permits 0 -- true                      ; --permits is 0",
+        "election run --id x -- env true                     ; the name is missing before --",
+        "job run --schedule @daily --once -- env true        ; the name is missing before --",
+        "job run a --schedule @daily --zone '' -- true       ; --zone is empty",
+        "job run a --schedule @daily --time-limit 0s -- true ; --time-limit is 0s",
+        "group run -- env true                               ; the name is missing before --",
     })
-    void aSlipThatAScriptMayMeanWorksWithAWarning(String line, int status, String warning) {
-        Run run = run(line);
-        assertThat(run.status()).as(run.err()).isEqualTo(status);
-        assertThat(run.err()).startsWith("synodctl: warning: " + warning);
+    void theTraceOfAnUnsetVariableIsAnErrorAndChangesNothing(String line, String said) {
+        assertSaid("--endpoint {here} " + line, 64, said);
+        assertThat(run("kv get slip --endpoint {here}").status()).isEqualTo(1);
+    }
+
+    @Test
+    void textMayBeEmpty() {
+        for (String line : List.of("kv put empty ''", "election run empty --proclaim '' -- true ''")) {
+            Run run = run("--endpoint {here} " + line);
+            assertThat(run.status()).as(run.err()).isZero();
+        }
+    }
+
+    @Test
+    void anEmptyContextOfKubectlIsAnError() {
+        Run run = Run.ofPlugin("restart", "--context", "", "--kubectl", "false");
+        assertThat(run.status()).isEqualTo(64);
+        assertThat(run.err()).contains("--context is empty");
+    }
+
+    @ParameterizedTest(name = "{0}={1}")
+    @CsvSource({"SYNOD_NAMESPACE, '', kv put slip b",
+        "TZ, Asia/Tokyo, job run slip --schedule @daily --once -- true"})
+    void aMisleadingVariableIsAnError(String variable, String value, String line) throws Exception {
+        Process process = Run.inOwnProcess(List.of(filled("--endpoint {here} " + line).split(" ", -1)),
+                Map.of(variable, value));
+        assertThat(process.waitFor()).isEqualTo(64);
     }
 
     @Test
@@ -223,13 +243,13 @@ final class UserErrorsTest {
     }
 
     @Test
-    void aTransactionWarnsOfAValueThatItLeavesOut() {
+    void aTransactionFailsIfItLeavesAValueOut() {
         for (String key : List.of("large/a", "large/b", "large/c")) {
             assertThat(run("kv put " + key + " " + "v".repeat(600_000) + " --endpoint {here}").status())
                     .isZero();
         }
-        assertThat(run("kv txn --get large/a --get large/b --get large/c --endpoint {here}").err())
-                .contains("a value exists but is left out");
+        assertSaid("kv txn --get large/a --get large/b --get large/c --endpoint {here}", 74,
+                "the transaction was run | a value is left out");
     }
 
     @ParameterizedTest(name = "{0} bytes")
@@ -247,9 +267,9 @@ final class UserErrorsTest {
         "kv put a b --fence lock:fenced:999999 --endpoint {here}; LOCK fenced was never given out |"
                 + " FENCING_TOKEN_UNKNOWN",
         "lock break nope --reason x --endpoint {here}        ; lock nope is held by nobody | LOCK_NOT_HELD",
-        "elect transfer nope --to x --endpoint {here}        ; election nope | campaign first",
+        "election transfer nope --to x --endpoint {here}     ; election nope | campaign first",
         "kv get nope --endpoint {here}                       ; there is no key nope",
-        "elect resign nope --endpoint {here}                 ; the election nope has no leader",
+        "election resign nope --endpoint {here}              ; the election nope has no leader",
     })
     void aMissingObjectOrAFailedConditionExitsWith1(String line, String said) {
         assertSaid(line, 1, said);
@@ -285,21 +305,21 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "lock a --timeout 1s -- true                         ; tried for 1s",
-        "lock ls                                             ; connection refused",
+        "lock run a --timeout 1s -- true                     ; tried for 1s",
+        "lock list                                           ; connection refused",
         "lock show a                                         ; connection refused",
         "lock break a --reason x                             ; connection refused",
-        "elect a --id x --timeout 1s -- true                 ; tried for 1s",
-        "elect leader a                                      ; connection refused",
-        "elect observe a                                     ; connection refused",
-        "elect transfer a --to b                             ; connection refused",
-        "elect resign a                                      ; connection refused",
+        "election run a --id x --timeout 1s -- true          ; tried for 1s",
+        "election show a                                     ; connection refused",
+        "election watch a                                    ; connection refused",
+        "election transfer a --to b                          ; connection refused",
+        "election resign a                                   ; connection refused",
         "kv get a                                            ; connection refused",
         "kv put a b                                          ; connection refused",
-        "kv del a                                            ; connection refused",
+        "kv delete a                                         ; connection refused",
         "kv txn --if 'a missing' --put a=1                   ; connection refused",
         "kv watch a                                          ; connection refused",
-        "session ls                                          ; connection refused",
+        "session list                                        ; connection refused",
         "session close 1                                     ; connection refused",
         "wait --for ready --timeout 1s                       ; timed out after 1.0 s while waiting for ready",
         "wait --for leader --timeout 1s  ; timed out after 1.0 s while waiting for leader",
@@ -328,15 +348,15 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "lock a --timeout 1s --endpoint {alone} -- true  ; no session could be opened at {alone} | no quorum",
-        "elect a --id x --timeout 1s --endpoint {alone} -- true ; no session could be opened | no quorum",
-        "lock ls --timeout 1s --endpoint {alone}             ; the cluster has no quorum | NO_LEADER",
+        "lock run a --timeout 1s --endpoint {alone} -- true ; no session could be opened at {alone} | no quorum",
+        "election run a --id x --timeout 1s --endpoint {alone} -- true ; no session could be opened | no quorum",
+        "lock list --timeout 1s --endpoint {alone}           ; the cluster has no quorum | NO_LEADER",
         "kv get a --timeout 1s --endpoint {alone}            ; the cluster has no quorum | NO_LEADER",
         "kv put a b --timeout 1s --endpoint {alone}          ; the cluster has no quorum | NO_LEADER",
-        "kv del a --timeout 1s --endpoint {alone}            ; the cluster has no quorum | NO_LEADER",
-        "elect leader a --timeout 1s --endpoint {alone}      ; the cluster has no quorum | NO_LEADER",
-        "elect transfer a --to b --timeout 1s --endpoint {alone} ; the cluster has no quorum | NO_LEADER",
-        "session ls --timeout 1s --endpoint {alone}          ; the cluster has no quorum | NO_LEADER",
+        "kv delete a --timeout 1s --endpoint {alone}         ; the cluster has no quorum | NO_LEADER",
+        "election show a --timeout 1s --endpoint {alone}     ; the cluster has no quorum | NO_LEADER",
+        "election transfer a --to b --timeout 1s --endpoint {alone} ; the cluster has no quorum | NO_LEADER",
+        "session list --timeout 1s --endpoint {alone}        ; the cluster has no quorum | NO_LEADER",
         "wait --for leader --timeout 1s --endpoint {alone}; the cluster has no quorum |"
                 + " use --timeout to wait longer",
         "wait --for ready --timeout 1s --endpoint {alone}    ; the sidecar at {alone} is not ready",
@@ -350,9 +370,9 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {
-        "lock ls", "lock show fenced -o json", "elect leader a", "elect observe a --count 1",
-        "kv get there", "kv get there -o json", "kv get '' --prefix", "kv put there b", "kv del none",
-        "kv txn --if 'there exists' --get there", "kv watch there --from 1 --count 1", "session ls -o yaml",
+        "lock list", "lock show fenced -o json", "election show a", "election watch a --count 1",
+        "kv get there", "kv get there -o json", "kv get '' --prefix", "kv put there b", "kv delete none",
+        "kv txn --if 'there exists' --get there", "kv watch there --from 1 --count 1", "session list -o yaml",
         "demo counted --rounds 1"})
     void aResultThatCannotBeWrittenExitsWith74(String line) {
         assertThat(run("kv put there a --endpoint {here}").status()).isZero();

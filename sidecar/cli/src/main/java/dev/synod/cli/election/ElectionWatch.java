@@ -69,9 +69,7 @@ final class ElectionWatch extends WatchCommand<ObserveElectionRequest, ObserveEl
                                 ? " no longer waits"
                                 : " no longer leads") + ": " + cause);
             }
-            case EVENT_NOT_SET -> {
-                // an event that only newer sidecars know
-            }
+            case EVENT_NOT_SET -> reportGap(revision); // an event that only newer sidecars know
         }
     }
 

@@ -2,13 +2,10 @@ package dev.synod.cli.group;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.admin.output.Output;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands for groups. */
 @Command(name = "group",
@@ -19,14 +16,7 @@ import picocli.CommandLine.Spec;
             "  synodctl group run orders --shards 64 -- ./consume",
             "  synodctl group list",
             "  synodctl group show orders"})
-public final class GroupCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-
+public final class GroupCommand {
     /** Makes a call that reads groups, and explains the answer of an older sidecar. */
     static <R> R read(Supplier<R> call) {
         try {

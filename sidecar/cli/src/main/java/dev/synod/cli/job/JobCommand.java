@@ -1,9 +1,6 @@
 package dev.synod.cli.job;
 
-import dev.synod.admin.output.Output;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands for scheduled jobs. */
 @Command(name = "job",
@@ -16,11 +13,4 @@ import picocli.CommandLine.Spec;
             "  synodctl job run report --schedule '0 3 * * *' -- ./report.sh",
             "  synodctl job list",
             "  synodctl job show report"})
-public final class JobCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-}
+public final class JobCommand {}

@@ -294,19 +294,20 @@ abstract class JobControl implements Callable<Integer> {
                 "",
                 """
                         The run is asked to stop (a command gets TERM), is recorded as stopped, and is not \
-                        repeated. If no run is active, this cancels a waiting trigger or retry. Later \
-                        planned times run as usual.""",
+                        repeated. It keeps the lock of the job until its work has ended. If no run is \
+                        active, this cancels a waiting trigger or retry. Later planned times run as \
+                        usual.""",
                 ""},
             exitCodeListHeading = "Exit status:%n",
             exitCodeList = {"0:the request is stored", "1:there is no such job, or nothing to stop"},
             footer = {"", "Examples:",
-                "  synodctl job stop report"})
+                "  synodctl job stop report",
+                "  synodctl job stop report --force       # the run hangs"})
     static final class Stop extends JobControl {
         // spotless:off
         @Option(names = "--force", description = """
-                Also stop a run of an HTTP job with signal=none: the agent no longer waits for the response. \
-                The server may then still be working when the next run starts. Needs members of release \
-                0.6.0 or later.""")
+                Free the lock of the job at once, for a run that does not stop. Its work may then still be \
+                running when another replica starts the next run.""")
         private boolean isForced;
         // spotless:on
 

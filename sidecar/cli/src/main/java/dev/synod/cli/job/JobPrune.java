@@ -72,7 +72,8 @@ final class JobPrune implements Callable<Integer> {
             throw new CommandException(ExitStatus.USAGE, "use either --namespace or --all-namespaces");
         }
         if (prefix.isEmpty() && spec.commandLine().getParseResult().hasMatchedPositional(0)) {
-            Notices.of(spec).accept("warning: the prefix is empty, so all jobs are examined");
+            throw new CommandException(ExitStatus.USAGE,
+                    "the prefix is empty; leave it out to examine all jobs");
         }
         try (SidecarConnection sidecar = options.open()) {
             prune(sidecar);

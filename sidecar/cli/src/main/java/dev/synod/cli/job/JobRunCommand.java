@@ -91,7 +91,9 @@ final class JobRunCommand implements Callable<Integer> {
     private String schedule = "";
 
     @Option(names = "--zone", paramLabel = "ZONE",
-            description = "The time zone of the schedule, such as Europe/Berlin; default UTC.")
+            description = """
+                    The time zone of the schedule, such as Europe/Berlin; default UTC. It is required if \
+                    the variable TZ names another zone.""")
     private String zone = "";
 
     @Option(names = "--catch-up", paramLabel = "DURATION", converter = Spans.class,
@@ -138,7 +140,7 @@ final class JobRunCommand implements Callable<Integer> {
                     .formatted(name));
         }
         UserCommand.check(command); // now, and not at the first planned time
-        warnOfIgnoredZone();
+        refuseAmbiguousZone();
         try (ReleaseOnExit exit = new ReleaseOnExit(finishWithin);
                 Notices.OfClient _ = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
@@ -166,11 +168,13 @@ final class JobRunCommand implements Callable<Integer> {
     }
 
     /** Other schedulers use the variable, but replicas must agree on the zone. */
-    private void warnOfIgnoredZone() {
+    private void refuseAmbiguousZone() {
         String variable = Objects.requireNonNullElse(System.getenv("TZ"), "");
         if (!variable.matches("|(Etc/)?UTC0?") && zone.isEmpty()
                 && !schedule.strip().matches("(?is)((CRON_)?TZ=|@every).*")) {
-            say("the schedule is in UTC, although TZ is %s; choose the zone with --zone".formatted(variable));
+            throw new CommandException(ExitStatus.USAGE,
+                    "TZ is %s, but schedules ignore it; add --zone with that zone, or --zone UTC"
+                            .formatted(variable));
         }
     }
 

@@ -67,7 +67,7 @@ public final class TeamJobCommand implements Callable<Integer> {
     private @Nullable Temporal pastTime;
 
     @Option(names = "--force",
-            description = "With stop: also stop waiting for a run of an HTTP job with signal=none.")
+            description = "With stop: free the lock of the job at once, even if the run still works.")
     private boolean isForced;
 
     @Option(names = "--pod", paramLabel = "NAME",

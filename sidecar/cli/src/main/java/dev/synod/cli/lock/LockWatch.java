@@ -72,9 +72,7 @@ final class LockWatch extends WatchCommand<WatchLockRequest, WatchLockResponse> 
                                         : " no longer holds it: ")
                                 + cause + (left.getReason().isEmpty() ? "" : ", " + left.getReason()));
             }
-            case EVENT_NOT_SET -> {
-                // an event that only newer sidecars know
-            }
+            case EVENT_NOT_SET -> reportGap(revision); // an event that only newer sidecars know
         }
     }
 

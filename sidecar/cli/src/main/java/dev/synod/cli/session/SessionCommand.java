@@ -2,11 +2,9 @@ package dev.synod.cli.session;
 
 import com.google.protobuf.Duration;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.admin.output.Output;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.command.FormerForms;
 import dev.synod.cli.command.Receipt;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ListCommand;
@@ -19,12 +17,9 @@ import dev.synod.coordination.v1.ListSessionsResponse;
 import dev.synod.coordination.v1.Session;
 import java.util.List;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The commands for sessions. */
 @Command(name = "session",
@@ -34,19 +29,7 @@ import picocli.CommandLine.Spec;
         footer = {"", "Examples:",
             "  synodctl session list",
             "  synodctl session close 17"})
-public final class SessionCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-
-    /** Adds the earlier name of {@code session list}. */
-    public static void keepFormerForms(CommandLine session) {
-        FormerForms.add(session, "ls", new ListAll());
-    }
-
+public final class SessionCommand {
     /** Lists sessions. */
     @Command(name = "list",
             description = "List the open sessions, with their identities and TTLs.",

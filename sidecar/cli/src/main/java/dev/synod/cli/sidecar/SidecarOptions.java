@@ -41,7 +41,13 @@ public final class SidecarOptions {
 
     /** The Synod namespace. */
     public String namespace() {
-        return namespace != null ? namespace : environment("SYNOD_NAMESPACE", "default");
+        String chosen =
+                namespace != null ? namespace : System.getenv().getOrDefault("SYNOD_NAMESPACE", "default");
+        if (chosen.isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "SYNOD_NAMESPACE is empty; give it a value, or unset it for the namespace default");
+        }
+        return chosen;
     }
 
     /** The Synod namespace on the command line; empty if there is none. */

@@ -1,5 +1,6 @@
 package dev.synod.cli.sidecar;
 
+import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
 import dev.synod.admin.output.OutputOption;
@@ -21,6 +22,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:as many events as --count asks for were printed",
+            "1:events may be missing, for example after an outage; not with --allow-gaps",
             "69:the sidecar or the cluster did not answer at the start, or for --max-outage"})
 public abstract class WatchCommand<Q, R> implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
@@ -35,6 +37,12 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
     @Option(names = "--count", paramLabel = "N", defaultValue = "0",
             description = "End after N events; 0 for no limit.")
     private int count;
+
+    @Option(names = "--allow-gaps",
+            description = """
+                    If events may be missing, print the whole state again and continue, instead of exiting. \
+                    Use it if only the current state matters.""")
+    private boolean allowsGaps;
     // spotless:on
 
     private final MethodDescriptor<Q, R> method;
@@ -52,6 +60,10 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
 
     @Override
     public final Integer call() throws InterruptedException {
+        if (!allowsGaps && spec.commandLine().getParseResult().hasMatchedOption("--max-outage")) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "--max-outage needs --allow-gaps, because this watch misses the events of an outage");
+        }
         try (var stream = new EventStream<>(options, outages, method, request(options.namespace()))) {
             while (!isEnough()) {
                 show(stream.next());
@@ -75,10 +87,22 @@ public abstract class WatchCommand<Q, R> implements Callable<Integer> {
     /** Prints the whole state. After the first one, it stands for events that the sidecar has not sent. */
     protected final void printState(long revision, Tree tree, String words) {
         if (printed > 0) {
-            Output.note(spec, "events up to revision %s may be missing; the whole state follows"
-                    .formatted(revision));
+            reportGap(revision);
         }
         print(revision, tree.with("event", "state"), words);
+    }
+
+    /** Ends the watch because it cannot show all events, unless the user has allowed that. */
+    protected final void reportGap(long revision) {
+        if (isEnough()) {
+            return;
+        }
+        if (!allowsGaps) {
+            throw new CommandException(ExitStatus.NO,
+                    "events up to revision %s may be missing; use --allow-gaps to continue in this case"
+                            .formatted(revision));
+        }
+        Output.note(spec, "events up to revision %s may be missing".formatted(revision));
     }
 
     /** Prints that a client waits. */

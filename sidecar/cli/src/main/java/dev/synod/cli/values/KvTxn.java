@@ -1,9 +1,9 @@
 package dev.synod.cli.values;
 
+import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
-import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -16,9 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Runs a transaction. */
 @Command(name = "txn",
@@ -37,14 +35,13 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:all conditions held",
             """
                     1:a condition did not hold, and the --else operations were run; or a --fence did not \
-                    hold, and nothing was run"""},
+                    hold, and nothing was run""",
+            "74:the transaction was run, but its results are incomplete"},
         footer = {"", "Examples:",
             "  synodctl kv txn --if 'stock version > 3' --put stock=7 --put changed=yes",
             "  synodctl kv txn --if 'leader missing' --put leader=me --else-get leader",
             "  synodctl kv txn --put a=1 --del b --fence lock:orders:1207"})
 final class KvTxn implements Callable<Integer> {
-    @Spec CommandSpec spec = CommandSpec.create();
-
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private OutputOption output = new OutputOption();
@@ -88,7 +85,8 @@ final class KvTxn implements Callable<Integer> {
         request.addAllSuccess(TxnText.operations(puts, deletes, gets));
         request.addAllFailure(TxnText.operations(otherPuts, otherDeletes, otherGets));
         if (conditions.isEmpty() && request.getFailureCount() > 0) {
-            Notices.of(spec).accept("warning: there is no --if, so the --else operations never run");
+            throw new CommandException(ExitStatus.USAGE,
+                    "there is no --if, so the --else operations would never run; add a condition");
         }
         CommitResponse response;
         try (SidecarConnection sidecar = options.open()) {
@@ -103,6 +101,11 @@ final class KvTxn implements Callable<Integer> {
         }
         Receipt.print(output, new Tree().with("succeeded", response.getSucceeded()).with("results", results)
                 .with("revision", response.getRevision()), text::toString);
+        if (response.getResultsList().stream().anyMatch(result -> result.getFound().getMore())) {
+            throw new CommandException(ExitStatus.IO, """
+                    the transaction was run, but a value is left out, because its reads return only about \
+                    1 MiB together; use synodctl kv get --at-revision %s""".formatted(response.getRevision()));
+        }
         return (response.getSucceeded() ? ExitStatus.OK : ExitStatus.NO).status();
     }
 
@@ -114,11 +117,6 @@ final class KvTxn implements Callable<Integer> {
                 yield new Tree().with("result", "delete").with("deleted", result.getDeleted().getCount());
             }
             case FOUND -> {
-                if (result.getFound().getMore()) {
-                    Notices.of(spec).accept("""
-                            warning: a value exists but is left out, because the reads of a transaction \
-                            return about 1 MiB together; use synodctl kv get --at-revision""");
-                }
                 List<Object> values = new ArrayList<>();
                 for (KeyValue value : result.getFound().getValuesList()) {
                     values.add(Values.tree(value, false).fields());

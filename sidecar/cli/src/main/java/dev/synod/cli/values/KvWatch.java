@@ -1,7 +1,6 @@
 package dev.synod.cli.values;
 
 import com.google.protobuf.ByteString;
-import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
@@ -59,7 +58,7 @@ final class KvWatch implements Callable<Integer> {
     private boolean prefix;
 
     @Option(names = "--from", paramLabel = "REVISION", defaultValue = "0",
-            description = "Print changes from this revision on; 0 for new changes only.")
+            description = "Print changes from this revision on; by default, only new changes.")
     private long from;
 
     @Option(names = "--count", paramLabel = "N", defaultValue = "0",
@@ -131,10 +130,10 @@ final class KvWatch implements Callable<Integer> {
             printing = true;
             try {
                 changes.forEach(KvWatch.this::print);
-            } catch (CommandException e) {
-                enough.completeExceptionally(e); // the output cannot be written
+                onProgress(revision);
+            } catch (RuntimeException e) {
+                enough.completeExceptionally(e); // for example, the output cannot be written
             }
-            onProgress(revision);
             printing = false;
         }
 
@@ -151,7 +150,7 @@ final class KvWatch implements Callable<Integer> {
     }
 
     private void print(ValueChange change) {
-        if (isEnough()) {
+        if (enough.isDone()) { // also after a failure, so that the output has no gap
             return;
         }
         printed++;

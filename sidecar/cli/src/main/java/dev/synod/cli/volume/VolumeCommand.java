@@ -1,9 +1,6 @@
 package dev.synod.cli.volume;
 
-import dev.synod.admin.output.Output;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands for volumes. Those that only read also work while a member runs. */
 @Command(name = "volume",
@@ -13,11 +10,4 @@ import picocli.CommandLine.Spec;
         footer = {"", "Examples:",
             "  synodctl volume inspect /var/lib/synod",
             "  synodctl volume verify /var/lib/synod -o json"})
-public final class VolumeCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-}
+public final class VolumeCommand {}

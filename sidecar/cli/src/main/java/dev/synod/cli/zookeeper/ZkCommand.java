@@ -1,11 +1,7 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.admin.output.Output;
-import dev.synod.cli.command.FormerForms;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands for nodes. */
 @Command(name = "zk",
@@ -22,16 +18,11 @@ import picocli.CommandLine.Spec;
             "  synodctl zk create /config debug",
             "  synodctl zk ls /",
             "  synodctl zk get /config"})
-public final class ZkCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-
+public final class ZkCommand {
     /** Adds {@code zk list}, for the verb of the other commands. The help shows {@code ls}, as zkCli does. */
     public static void addUnlistedForms(CommandLine zk) {
-        FormerForms.add(zk, "list", new ZkList());
+        CommandLine list = new CommandLine(new ZkList());
+        list.getCommandSpec().name("list").usageMessage().hidden(true);
+        zk.addSubcommand("list", list);
     }
 }

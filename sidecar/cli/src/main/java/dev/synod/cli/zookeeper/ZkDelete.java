@@ -38,10 +38,18 @@ final class ZkDelete implements Callable<Integer> {
             description = """
                     First delete all nodes below it. If this is interrupted, the remaining nodes stay.""")
     private boolean recursive;
+
+    @Option(names = "--all", description = "Confirm that --recursive may delete all nodes, if PATH is /.")
+    private boolean all;
     // spotless:on
 
     @Override
     public Integer call() {
+        if (all != (recursive && path.equals(Paths.ROOT))) { // as in zk delete "/$UNSET" --recursive
+            throw new CommandException(ExitStatus.USAGE, all
+                    ? "--all has no effect without --recursive and the path /"
+                    : "the path is /, which would delete all nodes; add --all if you mean that");
+        }
         if (!recursive) {
             var _ = options.change(path, new TreeOperation.Delete(options.address().path(path), version));
             return ExitStatus.OK.status();

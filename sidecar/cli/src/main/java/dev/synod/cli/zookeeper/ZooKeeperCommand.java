@@ -1,9 +1,6 @@
 package dev.synod.cli.zookeeper;
 
-import dev.synod.admin.output.Output;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** The commands for moving from ZooKeeper and back. */
 @Command(name = "zookeeper",
@@ -13,11 +10,4 @@ import picocli.CommandLine.Spec;
         footer = {"", "Examples:",
             "  synodctl zookeeper import zookeeper:2181/orders",
             "  synodctl zookeeper export zookeeper:2181/orders"})
-public final class ZooKeeperCommand implements Runnable {
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Override
-    public void run() {
-        Output.help(spec);
-    }
-}
+public final class ZooKeeperCommand {}

@@ -102,7 +102,7 @@ final class LocalClusterTest {
         assertThat(json(all).getAsJsonArray("values")).hasSize(1);
         assertThat(run("kv", "delete", "config/a").status()).isZero();
         assertThat(run("kv", "get", "config/a").status()).isEqualTo(1);
-        assertThat(run("kv", "del", "config/a").status()).isEqualTo(1);
+        assertThat(run("kv", "delete", "config/a").status()).isEqualTo(1);
     }
 
     @Test
@@ -135,7 +135,7 @@ final class LocalClusterTest {
     @Order(1)
     void aCommandUnderALockSeesItsTokenAndGivesItsStatus() throws Exception {
         Path seen = folder.resolve("seen");
-        Run run = run("lock", "job", "--", "sh", "-c",
+        Run run = run("lock", "run", "job", "--", "sh", "-c",
                 "echo $SYNOD_LOCK_NAME $SYNOD_FENCING_TOKEN > " + seen + "; exit 7");
         assertThat(run.status()).as(run.err()).isEqualTo(7);
         assertThat(Files.readString(seen).strip()).matches("job [1-9][0-9]*");
@@ -145,13 +145,13 @@ final class LocalClusterTest {
     @Order(1)
     void aLockThatIsHeldIsBusyAndWhenItIsBrokenItsCommandIsStopped() throws Exception {
         Path up = folder.resolve("up");
-        CompletableFuture<Run> holder = CompletableFuture.supplyAsync(() -> run("lock", "held", "--",
+        CompletableFuture<Run> holder = CompletableFuture.supplyAsync(() -> run("lock", "run", "held", "--",
                 "sh", "-c", "touch " + up + "; while true; do sleep 0.05; done"));
         await("the command to run", () -> Files.exists(up));
-        assertThat(run("lock", "held", "--", "true").status()).isEqualTo(75);
-        assertThat(run("lock", "held", "--wait", "200ms", "--", "true").status()).isEqualTo(75);
+        assertThat(run("lock", "run", "held", "--wait=0s", "--", "true").status()).isEqualTo(75);
+        assertThat(run("lock", "run", "held", "--wait", "200ms", "--", "true").status()).isEqualTo(75);
         assertThat(run("lock", "show", "held").status()).isZero();
-        assertThat(run("lock", "ls").out()).contains("held");
+        assertThat(run("lock", "list").out()).contains("held");
         assertThat(run("lock", "break", "held", "--reason", "test").status()).isZero();
         Run stopped = holder.get();
         assertThat(stopped.status()).isEqualTo(76);
@@ -162,39 +162,39 @@ final class LocalClusterTest {
     @Test
     @Order(1)
     void sharedHoldersAndPermitsAreGrantedTogether() {
-        Run shared = run("lock", "together", "--shared", "--", "true");
+        Run shared = run("lock", "run", "together", "--shared", "--", "true");
         assertThat(shared.status()).as(shared.err()).isZero();
-        assertThat(run("lock", "permits", "--permits", "2", "--", "true").status()).isZero();
-        assertThat(run("lock", "permits", "--permits", "2", "--shared", "--", "true").status()).isEqualTo(64);
+        assertThat(run("lock", "run", "permits", "--permits", "2", "--", "true").status()).isZero();
+        assertThat(run("lock", "run", "permits", "--permits", "2", "--shared", "--", "true").status()).isEqualTo(64);
     }
 
     @Test
     @Order(1)
     void aCommandRunsWhileItsCandidateLeadsAndItResignsAfterwards() throws Exception {
         Path seen = folder.resolve("elected");
-        Run run = run("elect", "boss", "--id", "me", "--", "sh", "-c",
+        Run run = run("election", "run", "boss", "--id", "me", "--", "sh", "-c",
                 "echo $SYNOD_ELECTION_NAME $SYNOD_CANDIDATE_ID > " + seen);
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(Files.readString(seen).strip()).isEqualTo("boss me");
-        assertThat(run("elect", "leader", "boss").status()).isEqualTo(1);
+        assertThat(run("election", "show", "boss").status()).isEqualTo(1);
     }
 
     @Test
     @Order(1)
     void aLeaderThatIsResignedByForceHasItsCommandStopped() throws Exception {
         Path up = folder.resolve("leads");
-        CompletableFuture<Run> leader = CompletableFuture.supplyAsync(() -> run("elect", "forced",
+        CompletableFuture<Run> leader = CompletableFuture.supplyAsync(() -> run("election", "run", "forced",
                 "--id", "me", "--", "sh", "-c", "touch " + up + "; while true; do sleep 0.05; done"));
         await("the command to run", () -> Files.exists(up));
-        assertThat(json(run("elect", "observe", "forced", "--count", "1", "-o", "json")).toString())
+        assertThat(json(run("election", "watch", "forced", "--count", "1", "-o", "json")).toString())
                 .contains("\"me\"");
-        Run resigned = run("elect", "resign", "forced");
+        Run resigned = run("election", "resign", "forced");
         assertThat(resigned.status()).as(resigned.err()).isZero();
         assertThat(leader.get().status()).isEqualTo(76);
     }
 
     private static CompletableFuture<Run> leading(String id, String... more) {
-        List<Object> line = new ArrayList<>(List.of("elect", "handed", "--id", id));
+        List<Object> line = new ArrayList<>(List.of("election", "run", "handed", "--id", id));
         line.addAll(List.of(more));
         line.addAll(List.of("--", "sh", "-c", "echo $SYNOD_FENCING_TOKEN >> " + folder.resolve(id)
                 + "; while [ ! -e " + folder.resolve("enough") + " ]; do sleep 0.05; done"));
@@ -215,16 +215,16 @@ final class LocalClusterTest {
     @Order(1)
     void afterATransferTheCommandOfTheOldLeaderRunsAgainWithAgain() throws Exception {
         CompletableFuture<Run> first = leading("first", "--again");
-        await("the first to lead", () -> run("elect", "leader", "handed").out().contains("first"));
+        await("the first to lead", () -> run("election", "show", "handed").out().contains("first"));
         CompletableFuture<Run> second = leading("second");
-        await("the second to wait", () -> run("elect", "leader", "handed").out().contains("second"));
-        assertThat(run("elect", "transfer", "handed", "--to", "second", "--token", "1").status())
+        await("the second to wait", () -> run("election", "show", "handed").out().contains("second"));
+        assertThat(run("election", "transfer", "handed", "--to", "second", "--token", "1").status())
                 .isEqualTo(1);
-        Run handed = run("elect", "transfer", "handed", "--to", "second");
+        Run handed = run("election", "transfer", "handed", "--to", "second");
         assertThat(handed.status()).as(handed.err()).isZero();
         assertThat(handed.out()).contains("second leads handed, token ");
         await("the second's command", () -> !tokens("second").isEmpty());
-        assertThat(run("elect", "resign", "handed", "--id", "second").status()).isZero();
+        assertThat(run("election", "resign", "handed", "--id", "second").status()).isZero();
         assertThat(second.get().status()).isEqualTo(76);
         await("the first's command again", () -> tokens("first").size() == 2);
         Files.createFile(folder.resolve("enough"));
@@ -243,7 +243,7 @@ final class LocalClusterTest {
         assertThat(run("members").out()).contains("leader").contains(member().plan().id().toString());
         assertThat(run("wait", "--for", "ready").status()).isZero();
         assertThat(run("wait", "--for", "leader").status()).isZero();
-        assertThat(run("session", "ls").status()).isZero();
+        assertThat(run("session", "list").status()).isZero();
         assertThat(run("session", "close", "999999").status()).isEqualTo(1);
     }
 

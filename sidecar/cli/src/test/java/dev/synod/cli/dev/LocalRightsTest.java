@@ -57,7 +57,7 @@ final class LocalRightsTest {
             assertDenied(kv(member, "get", "config/color"),
                     "the call has no token", "SYNOD_TOKEN_FILE",
                     data.resolve("access/containers").toString());
-            Run locked = Run.of("lock", "jobs/a", "--endpoint", member.endpoint(), "--token-file", web, "--",
+            Run locked = Run.of("lock", "run", "jobs/a", "--endpoint", member.endpoint(), "--token-file", web, "--",
                     "true");
             assertDenied(locked, "the client container:web may not hold default/jobs/a");
 

@@ -48,7 +48,7 @@ final class ElectAgainTest {
      * stopped.
      */
     private CompletableFuture<Run> leading(String election, String... options) {
-        List<Object> words = new ArrayList<>(List.of("elect", election, "--id", "a", "--ttl", "5s",
+        List<Object> words = new ArrayList<>(List.of("election", "run", election, "--id", "a", "--ttl", "5s",
                 "--timeout", "20s", "--endpoint", endpoint()));
         words.addAll(List.of(options));
         words.addAll(List.of("--", "sh", "-c", "echo $SYNOD_FENCING_TOKEN >> " + tokensOf(election)
@@ -75,7 +75,7 @@ final class ElectAgainTest {
     }
 
     private void closeSessionOfLeader(String election) {
-        Matcher id = SESSION.matcher(asked("elect", "leader", election, "-o", "json").out());
+        Matcher id = SESSION.matcher(asked("election", "show", election, "-o", "json").out());
         assertThat(id.find()).isTrue();
         assertThat(asked("session", "close", id.group(1)).status()).isZero();
     }
@@ -100,7 +100,7 @@ final class ElectAgainTest {
         String endpoint = endpoint();
         LinkProxy proxy = new LinkProxy(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
         Path processes = folder.resolve("processes");
-        CompletableFuture<Run> run = started(() -> Run.of("elect", "gone", "--id", "a", "--again", "--ttl",
+        CompletableFuture<Run> run = started(() -> Run.of("election", "run", "gone", "--id", "a", "--again", "--ttl",
                 "6s", "--timeout", "20s", "--endpoint", "127.0.0.1:" + proxy.port(), "--", "sh", "-c",
                 "echo $$ >> " + processes + "; exec sleep 600"));
         await().atMost(Duration.ofSeconds(60)).until(() -> !numbersIn(processes).isEmpty());
@@ -117,7 +117,7 @@ final class ElectAgainTest {
     void withAgainItReturnsAfterItsCandidateWasRemoved() throws Exception {
         CompletableFuture<Run> run = leading("resigned", "--again");
         await().until(() -> tokens("resigned").size() == 1);
-        assertThat(asked("elect", "resign", "resigned").status()).isZero();
+        assertThat(asked("election", "resign", "resigned").status()).isZero();
         assertRanTwice(run, "resigned");
     }
 
@@ -136,13 +136,14 @@ final class ElectAgainTest {
         CompletableFuture<Run> first = leading("queued");
         await().until(() -> tokens("queued").size() == 1);
         CompletableFuture<Run> second = started(
-                () -> asked("elect", "queued", "--id", "b", "false"));
-        await().until(() -> asked("elect", "leader", "queued").out().contains("waits 1"));
-        assertThat(asked("elect", "resign", "queued", "--id", "b").status()).isZero();
+                () -> Run.of("election", "run", "queued", "--id", "b", "--endpoint", endpoint(), "--",
+                        "false"));
+        await().until(() -> asked("election", "show", "queued").out().contains("waits 1"));
+        assertThat(asked("election", "resign", "queued", "--id", "b").status()).isZero();
         Run ended = second.get(60, TimeUnit.SECONDS);
         assertThat(ended.status()).as(ended.err()).isEqualTo(76);
         assertThat(ended.err()).contains("removed from queued before it became the leader").hasLineCount(1);
-        assertThat(asked("elect", "resign", "queued").status()).isZero();
+        assertThat(asked("election", "resign", "queued").status()).isZero();
         assertThat(first.get(60, TimeUnit.SECONDS).status()).isEqualTo(76);
     }
 }

@@ -373,9 +373,9 @@ final class GroupCommandsTest {
         try (TestCluster cluster = TestCluster.start(1, List.of("container:a read,write,hold default/a/"))) {
             String team = " --endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
                     cluster.tokenFile("container:a"));
-            for (String line : List.of("run TEAM/x true", "list TEAM/", "show TEAM/x")) {
-                Run own = Run.of((Object[]) ("group " + line.replace("TEAM", "a") + team).split(" ", -1));
-                Run other = Run.of((Object[]) ("group " + line.replace("TEAM", "b") + team).split(" ", -1));
+            for (String line : List.of("run TEAM/x -- true", "list TEAM/", "show TEAM/x")) {
+                Run own = Run.of((Object[]) (team.strip() + " group " + line.replace("TEAM", "a")).split(" ", -1));
+                Run other = Run.of((Object[]) (team.strip() + " group " + line.replace("TEAM", "b")).split(" ", -1));
 
                 assertThat(own.status()).as("%s: %s", line, own.err())
                         .isEqualTo(line.contains("show") ? 1 : 0);
@@ -385,10 +385,10 @@ final class GroupCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a --shards 0 true, 1 to 1024", "a --shards 1025 true, 1025", "a:b --shards 1 true, a:b",
-        "a --max-shards 1 true, no effect", "a --shards 2 --max-shards 0 true, 1 to 1024",
-        "a --shards 2, no command", "a --shards 2 no-such-program, not an executable file",
-        "a --value LONG true, 512", "a --shards 2 --max-shards 1025 true, 1 to 1024"})
+    @CsvSource({"a --shards 0 -- true, 1 to 1024", "a --shards 1025 -- true, 1025", "a:b --shards 1 -- true, a:b",
+        "a --max-shards 1 -- true, no effect", "a --shards 2 --max-shards 0 -- true, 1 to 1024",
+        "a --shards 2, no command", "a --shards 2 -- no-such-program, not an executable file",
+        "a --value LONG -- true, 512", "a --shards 2 --max-shards 1025 -- true, 1 to 1024"})
     void anInvalidSettingIsAnErrorOfUsageAlsoWithoutASidecar(String options, String named) {
         Run run = Run.of((Object[]) "group run --timeout 200ms --endpoint %s %s"
                 .formatted(socket("none"), options.replace("LONG", "v".repeat(513))).split(" ", -1));

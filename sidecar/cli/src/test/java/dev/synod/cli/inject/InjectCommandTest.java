@@ -231,7 +231,7 @@ final class InjectCommandTest {
         assertThat(injected).contains("readinessProbe", "SYNOD_STARTUP_URL").doesNotContain("startupProbe");
         assertThat(inject(injected, "--wait", "readiness").out()).isEqualTo(injected);
         assertThat(load(inject(injected).out())).isEqualTo(load(inject(POD).out()));
-        assertThat(inject(POD, "--wait", "").err()).contains("allowed: member, readiness or none");
+        assertThat(inject(POD, "--wait", "all").err()).contains("allowed: member, readiness or none");
     }
 
     @Test

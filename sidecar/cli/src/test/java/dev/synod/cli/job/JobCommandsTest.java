@@ -211,18 +211,19 @@ final class JobCommandsTest {
     @Test
     void aTeamUsesOnlyTheJobsWithItsPrefix() {
         try (TestCluster cluster = TestCluster.start(1, List.of("container:a read,write,hold default/a/"))) {
-            String team = " --endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
+            String team = "--endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
                     cluster.tokenFile("container:a"));
-            for (String line : List.of("run TEAM/x --schedule @yearly --catch-up 8784h --once true",
+            for (String line : List.of(
+                    "run TEAM/x --schedule @yearly --zone UTC --catch-up 8784h --once -- true",
                     "list TEAM/", "show TEAM/x", "trigger TEAM/x", "stop TEAM/x", "pause TEAM/x",
                     "resume TEAM/x", "prune TEAM/ --idle 1h", "delete TEAM/x")) {
-                Run own = run(List.of(("job " + line.replace("TEAM", "a") + team).split(" ", -1)));
-                Run other = run(List.of(("job " + line.replace("TEAM", "b") + team).split(" ", -1)));
+                Run own = run(List.of((team + " job " + line.replace("TEAM", "a")).split(" ", -1)));
+                Run other = run(List.of((team + " job " + line.replace("TEAM", "b")).split(" ", -1)));
 
                 assertThat(own.status()).as("%s: %s", line, own.err()).isZero();
                 assertThat(other.status()).as("%s: %s", line, other.err()).isEqualTo(77);
             }
-            assertThat(run(List.of(("job prune a/ -A --idle 1h" + team).split(" ", -1))).status())
+            assertThat(run(List.of(("job prune a/ -A --idle 1h " + team).split(" ", -1))).status())
                     .isEqualTo(77);
         }
     }
@@ -428,9 +429,10 @@ final class JobCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a, 0 0 3 * * *, --attempts 1, five", "a, @daily, --zone Mars/Olympus, Mars/Olympus",
-        "a, @daily, --attempts 101, 101", "a, @daily, --catch-up 1s, catch", "a:b, @daily, --once, a:b",
-        "a, @daily, --once --retries 1, no effect", "a, @daily, --finish-within 25h, 24 hours"})
+    @CsvSource({"a, 0 0 3 * * *, --zone UTC, five", "a, @daily, --zone Mars/Olympus, Mars/Olympus",
+        "a, @every 1h, --attempts 101, 101", "a, @every 1h, --catch-up 1s, catch",
+        "a:b, @every 1h, --once, a:b",
+        "a, @every 1h, --once --retries 1, no effect", "a, @every 1h, --finish-within 25h, 24 hours"})
     void anInvalidSettingIsAnErrorOfUsage(String job, String schedule, String options, String named) {
         Run run = run(line(socket("agent"), job, schedule, options, "true"));
 

@@ -66,7 +66,7 @@ final class JobPruneTest {
     }
 
     private Run ask(String line) {
-        return Run.of((Object[]) (line + " --timeout 60s --endpoint " + endpoint()).split(" ", -1));
+        return Run.of((Object[]) ("--timeout 60s --endpoint " + endpoint() + " " + line).split(" ", -1));
     }
 
     private void put(String namespace, String prefix, int count, String text) {
@@ -81,7 +81,8 @@ final class JobPruneTest {
 
     @Test
     void onlyIdleJobsInTheScopeAreDeleted() {
-        assertThat(ask("job run live --schedule @yearly --catch-up 8784h --once true").status()).isZero();
+        assertThat(ask("job run live --schedule @yearly --zone UTC --catch-up 8784h --once -- true").status())
+                .isZero();
         for (int i = 0; i < 12; i++) {
             put("pr-" + i, "_synod-job/job-", 90, OLD);
         }

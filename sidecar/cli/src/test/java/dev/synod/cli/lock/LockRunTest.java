@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs commands under locks and leaderships, in the current and in the older form. */
+/** Runs commands under locks and leaderships. */
 @Tag("whole")
 @Timeout(120)
 final class LockRunTest {
@@ -61,36 +61,27 @@ final class LockRunTest {
         "lock run ls --, LOCK, ls",
         "lock run run --, LOCK, run",
         "lock run --ttl 5s list --, LOCK, list",
-        "lock job --, LOCK, job",
-        "lock list --, LOCK, list",
-        "lock watch --ttl 5s --, LOCK, watch",
-        "lock --ttl 5s watch --, LOCK, watch",
-        "lock run --, LOCK, run",
-        "lock run --wait 5s --, LOCK, run",
-        "lock -- run, LOCK, run",
+        "lock run -- -x, LOCK, -x",
         "election run job --, ELECTION, job",
-        "election run show --, ELECTION, show",
-        "elect job --, ELECTION, job",
-        "elect list --, ELECTION, list"})
+        "election run show --, ELECTION, show"})
     void theCommandRunsUnderTheGivenName(String line, String kind, String name) {
         Run run = run(line, "sh", "-c", "test \"$SYNOD_" + kind + "_NAME\" = " + name + " && exit 7");
         assertThat(run.status()).as(run.err()).isEqualTo(7);
     }
 
     @Test
-    void lockRunWaitsAndTheOlderFormDoesNot() throws Exception {
+    void lockRunWaitsUnlessItHasALimit() throws Exception {
         Path held = folder.resolve("held");
         Path over = folder.resolve("over");
         CompletableFuture<Run> holder = started(
                 () -> run("lock run busy --", "sh", "-c", until(held, over)));
         await().atMost(60, TimeUnit.SECONDS).until(() -> Files.exists(held));
-        assertThat(run("lock busy -- true").status()).isEqualTo(75);
         assertThat(run("lock run busy --wait 0s -- true").status()).isEqualTo(75);
         assertThat(run("lock run busy --wait 100ms -- true").status()).isEqualTo(75);
         CompletableFuture<Run> next = started(() -> run("lock run busy -- true"));
         await().atMost(60, TimeUnit.SECONDS).until(() -> run("lock show busy").out().contains("waits 1"));
         assertThat(run("lock watch busy --count 1").out()).contains("holds it, token", "1 waiting");
-        assertThat(run("lock list bu").out()).isEqualTo(run("lock ls bu").out()).contains("busy");
+        assertThat(run("lock list bu").out()).contains("busy");
         Files.createFile(over);
         assertThat(holder.get(60, TimeUnit.SECONDS).status()).isZero();
         assertThat(next.get(60, TimeUnit.SECONDS).status()).isZero();

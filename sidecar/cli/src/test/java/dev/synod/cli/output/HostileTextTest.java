@@ -42,13 +42,12 @@ final class HostileTextTest {
             Pattern.compile("[\\p{Cc}\\u2028\\u2029\u061C\u200F\u202E\u2066&&[^\\n\\t]]");
 
     /** Commands that print the answers of a server. */
-    static final List<String> ASKING = List.of("lock list", "lock ls", "lock show a",
-            "lock watch a --count 5", "election list", "election show a", "election watch a --count 5",
+    static final List<String> ASKING = List.of("lock list", "lock show a",
+            "lock watch a --count 5 --allow-gaps", "election list", "election show a", "election watch a --count 5 --allow-gaps",
             "election transfer a --to b", "election resign a", "lock break a --reason b",
-            "elect leader a", "elect observe a --count 5", "elect transfer a --to b", "elect resign a",
-            "kv get a --prefix", "kv get a --keys-only", "kv put a b", "kv delete a", "kv del a",
+            "kv get a --prefix", "kv get a --keys-only", "kv put a b", "kv delete a",
             "kv txn --get a",
-            "kv watch a --count 2", "session list", "session ls", "whoami", "can read a",
+            "kv watch a --count 2", "session list", "whoami", "can read a",
             "session close 1", "status", "members", "upgrade",
             "upgrade --finish", "wait --for leader", "backup -f -", "job list", "job show a",
             "job delete a", "job trigger a", "job pause a", "job resume a", "job stop a",
@@ -56,8 +55,8 @@ final class HostileTextTest {
 
     /** Commands that need a session, which this server does not support: they print its error. */
     private static final List<String> HOLDING =
-            List.of("lock run a -- true", "lock a -- true", "election run a -- true", "elect a -- true",
-                    "demo --rounds 1", "job run a --schedule @daily -- true",
+            List.of("lock run a -- true", "election run a -- true",
+                    "demo --rounds 1", "job run a --schedule @daily --zone UTC -- true",
                     "group run a --shards 2 -- true");
 
     static final List<String> REFUSED = Stream.concat(ASKING.stream(), HOLDING.stream()).toList();
@@ -119,8 +118,8 @@ final class HostileTextTest {
     @Test
     void aSidecarWithoutJobsIsReportedAsTooOld() throws IOException {
         try (HostileSidecar sidecar = new HostileSidecar(HOSTILE, true)) {
-            Run run = Run.of("job", "run", "a", "--schedule", "@daily", "--endpoint", sidecar.address(), "--",
-                    "true");
+            Run run = Run.of("job", "run", "a", "--schedule", "@every 1h", "--endpoint", sidecar.address(),
+                    "--", "true");
             assertThat(run.status()).isEqualTo(69);
             assertThat(run.err()).contains("too old for jobs");
         }
@@ -131,7 +130,7 @@ final class HostileTextTest {
         Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .build().start();
         try {
-            for (String line : List.of("list E", "show a E", "run a E true", "run a --shards 2 E true")) {
+            for (String line : List.of("list E", "show a E", "run a E -- true", "run a --shards 2 E -- true")) {
                 Run run = Run.of((Object[]) ("group " + line)
                         .replace("E", "--endpoint=127.0.0.1:" + old.getPort()).split(" ", -1));
                 assertThat(run.status()).as(line).isEqualTo(69);

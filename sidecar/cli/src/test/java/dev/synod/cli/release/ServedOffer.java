@@ -80,14 +80,13 @@ final class ServedOffer implements AutoCloseable {
         }
         String endpoint = "127.0.0.1:" + nodes.getFirst().ports().ofNative();
         String admin = "127.0.0.1:" + nodes.getFirst().ports().ofAdmin();
-        output("lock ls", "--endpoint", endpoint);
+        output("lock list", "--endpoint", endpoint);
         output("lock show old/lock", "--endpoint", endpoint);
-        output("elect leader old/election", "--endpoint", endpoint);
         output("kv get old/changed", "--endpoint", endpoint);
         output("kv get --prefix old/", "--endpoint", endpoint);
         output("kv put other a", "--endpoint", endpoint);
-        output("kv del other", "--endpoint", endpoint);
-        output("session ls", "--endpoint", endpoint);
+        output("kv delete other", "--endpoint", endpoint);
+        output("session list", "--endpoint", endpoint);
         output("status", "--admin", admin);
         output("election list", "--endpoint", endpoint);
         output("election show old/election", "--endpoint", endpoint);

@@ -80,7 +80,7 @@ final class SeveralEndpointsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"kv get a", "kv put c d", "lock ls", "session ls", "elect observe a --count 1",
+    @ValueSource(strings = {"kv get a", "kv put c d", "lock list", "session list", "election watch a --count 1",
         "whoami",
         "can read a", "wait --for ready", "wait --for leader"})
     void aCommandUsesTheFirstReadyEndpoint(String line) throws IOException {
@@ -114,13 +114,25 @@ final class SeveralEndpointsTest {
         }
     }
 
-    @Test
-    void aWatchContinuesAtTheNextEndpoint() throws IOException {
+    private Run watchInterrupted(String options) throws IOException {
         HealthStatusManager health = health(ServingStatus.SERVING);
-        String stopping = serving(health.getHealthService(), new Stopping(health));
-        Run run = Run.of("elect", "observe", "a", "--count", "2", "--endpoint", stopping + "," + member());
+        return run("election watch a " + options, serving(health.getHealthService(), new Stopping(health)),
+                member());
+    }
+
+    @Test
+    void aWatchThatAllowsGapsContinuesAtTheNextEndpoint() throws IOException {
+        Run run = watchInterrupted("--count 2 --allow-gaps");
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(run.out()).hasLineCount(2);
+    }
+
+    @Test
+    void aWatchThatMayHaveMissedEventsFails() throws IOException {
+        Run run = watchInterrupted("--count 2");
+        assertThat(run.status()).as(run.err()).isEqualTo(1);
+        assertThat(run.out()).hasLineCount(1);
+        assertThat(run.err()).contains("may be missing", "--allow-gaps");
     }
 
     @Test

@@ -87,9 +87,11 @@ final class KvRoundTripTest {
             String values = "kv watch " + prefix + " --prefix --from 1" + at;
             assertThat(Run.of("kv", "put", prefix + "a", "1", "--endpoint", endpoint()).status()).isZero();
             CompletableFuture<Run> watch = printing(values + " --count 2 --max-outage none");
-            CompletableFuture<Run> observed = printing("election watch e --count 2 --max-outage none" + at);
+            CompletableFuture<Run> observed =
+                    printing("election watch e --allow-gaps --count 2 --max-outage none" + at);
             CompletableFuture<Run> limitedWatch = printing(values + " --max-outage 2s");
-            CompletableFuture<Run> limitedObserver = printing("election watch e --max-outage 2s" + at);
+            CompletableFuture<Run> limitedObserver =
+                    printing("election watch e --allow-gaps --max-outage 2s" + at);
 
             proxy.drop(ends);
             Run ended = limitedWatch.get(90, TimeUnit.SECONDS);

@@ -136,7 +136,8 @@ final class ZkCommandsTest {
                     "'" + wrong + "'", "such as /app");
         }
         assertDone(Run.of("zk", "ls", "/", "--server", shop + "/"), "");
-        assertDone(member.zk("delete", "/", "--recursive"), "");
+        assertRefused(member.zk("delete", "/", "--recursive"), ExitStatus.USAGE, "add --all");
+        assertDone(member.zk("delete", "/", "--recursive", "--all"), "");
         assertDone(member.zk("ls", "/"), "zookeeper\n");
     }
 }

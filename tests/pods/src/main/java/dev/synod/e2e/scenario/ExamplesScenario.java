@@ -158,8 +158,9 @@ final class ExamplesScenario extends Scenario {
         assertThat(examples().synodctl("minimal-2", "kv", "get", "schema/version")).isEqualTo("7");
         assertThat(examples().revision("minimal-2")).isGreaterThan(lastToken);
         figure("until agents lead in it", Waiting.until("an earlier agent to lead in the new cluster",
-                PATIENCE, () -> examples().synodctl("minimal-0", "elect", "leader", "work").contains("leads"),
-                () -> examples().synodctl("minimal-0", "session", "ls")));
+                PATIENCE,
+                () -> examples().synodctl("minimal-0", "election", "show", "work").contains("leads"),
+                () -> examples().synodctl("minimal-0", "session", "list")));
         examples().delete(MINIMAL);
         examples().delete("agent-deployment.yaml");
     }

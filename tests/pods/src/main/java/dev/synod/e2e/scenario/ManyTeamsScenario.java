@@ -77,7 +77,7 @@ final class ManyTeamsScenario extends InstalledScenario {
             spec: {policyName: synod-e2e-users}
             """.formatted(NAMESPACES, ASSIGNED_USER);
 
-    private static final String SESSIONS = "kubectl -n platform exec shared-0 -- synodctl session ls";
+    private static final String SESSIONS = "kubectl -n platform exec shared-0 -- synodctl session list";
     private static final String RIGHTS_OF_THE_WORKLOAD = """
             kubectl -n platform patch coordinationcluster shared --type=json -p '[{"op": "add", \
             "path": "/spec/access/rules/-", "value": {"clients": ["*"], "verbs": ["read", "write", "hold"], \

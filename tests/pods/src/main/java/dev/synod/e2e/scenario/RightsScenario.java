@@ -23,9 +23,9 @@ final class RightsScenario extends Scenario {
     private static final Map<String, List<String>> CALLS = Map.of(
             "read", List.of("kv", "get", "%s"),
             "write", List.of("kv", "put", "%s", "x"),
-            "hold", List.of("lock", "%s", "--", "synodctl", "--version"),
+            "hold", List.of("lock", "run", "%s", "--wait=0s", "--", "synodctl", "--version"),
             "break", List.of("lock", "break", "%s", "--reason", "tried"),
-            "administer", List.of("session", "ls"));
+            "administer", List.of("session", "list"));
 
     private static final List<String> VERBS = List.of("read", "write", "hold", "break", "administer");
 
