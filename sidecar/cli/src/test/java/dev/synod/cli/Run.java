@@ -60,18 +60,24 @@ public record Run(int status, String out, String err) {
 
     /** Runs a command line with this standard output. */
     public static Run to(Output out, Object... arguments) {
-        return with(Main.commandLine(), out, arguments);
+        return with(Main.commandLine(), out, new StringWriter(), arguments);
+    }
+
+    /** Runs a command line whose standard error another thread reads meanwhile. */
+    public static Run reportingTo(StringWriter err, Object... arguments) {
+        return with(Main.commandLine(),
+                new Output(OutputStream.nullOutputStream(), StandardCharsets.UTF_8, false), err, arguments);
     }
 
     /** Runs a command line of {@code kubectl synod} on a terminal. */
     public static Run ofPlugin(Object... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Run run = with(Main.plugin(), new Output(out, StandardCharsets.UTF_8, true), arguments);
+        Run run = with(Main.plugin(), new Output(out, StandardCharsets.UTF_8, true), new StringWriter(),
+                arguments);
         return new Run(run.status(), out.toString(StandardCharsets.UTF_8), run.err());
     }
 
-    private static Run with(CommandLine line, Output out, Object... arguments) {
-        StringWriter err = new StringWriter();
+    private static Run with(CommandLine line, Output out, StringWriter err, Object... arguments) {
         // A busy machine needs more than the 5 s that a sidecar has by default.
         line.setDefaultValueProvider(option -> "5s".equals(option.defaultValue()) ? "30s" : null);
         line.setOut(out);

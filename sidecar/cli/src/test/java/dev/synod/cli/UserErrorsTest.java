@@ -164,7 +164,7 @@ final class UserErrorsTest {
         "lock run 'a b' --endpoint {here} -- true            ; the name of the lock is | a b | allowed: one",
         "lock run {long-name} --endpoint {here} -- true; the name of the lock is | of 257 characters |"
                 + " at most 256",
-        "election run 'a b' --id x --endpoint {here} -- true; the name of the election is | a b | allowed: one",
+        "election run 'a b' --endpoint {here} -- true; the name of the election is | a b | allowed: one",
         "election run a --id '' --endpoint {here} -- true    ; --id is empty",
         "lock run a -n x/y --endpoint {here} -- true         ; the namespace | x/y | one name without a /",
         "lock run a --ttl 1ms --endpoint {here} -- true      ; ttl is 1 ms | allowed: 1000 to 3600000 ms",
@@ -228,7 +228,8 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}={1}")
     @CsvSource({"SYNOD_NAMESPACE, '', kv put slip b",
-        "TZ, Asia/Tokyo, job run slip --schedule @daily --once -- true"})
+        "TZ, Asia/Tokyo, job run slip --schedule @daily --once -- true",
+        "SYNOD_FINISH_SECONDS, 25s, job run slip --schedule @daily --zone UTC --once -- true"})
     void aMisleadingVariableIsAnError(String variable, String value, String line) throws Exception {
         Process process = Run.inOwnProcess(List.of(filled("--endpoint {here} " + line).split(" ", -1)),
                 Map.of(variable, value));
@@ -348,8 +349,8 @@ final class UserErrorsTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
-        "lock run a --timeout 1s --endpoint {alone} -- true ; no session could be opened at {alone} | no quorum",
-        "election run a --id x --timeout 1s --endpoint {alone} -- true ; no session could be opened | no quorum",
+        "lock run a --timeout 1s --endpoint {alone} -- true ; could be opened at {alone} | no quorum",
+        "election run a --timeout 1s --endpoint {alone} -- true ; no session could be opened | no quorum",
         "lock list --timeout 1s --endpoint {alone}           ; the cluster has no quorum | NO_LEADER",
         "kv get a --timeout 1s --endpoint {alone}            ; the cluster has no quorum | NO_LEADER",
         "kv put a b --timeout 1s --endpoint {alone}          ; the cluster has no quorum | NO_LEADER",

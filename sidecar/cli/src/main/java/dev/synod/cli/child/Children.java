@@ -3,7 +3,10 @@ package dev.synod.cli.child;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Starts the children of this process, and removes the zombies of their descendants. A process whose parent
@@ -18,7 +21,7 @@ public final class Children {
     /** The JVM removes these itself, and would lose their exit status to anybody else. */
     private static final Map<Long, Process> STARTED = new HashMap<>();
     private static boolean isAllowed;
-    private static boolean adopts;
+    private static volatile boolean adopts;
 
     private Children() {}
 
@@ -42,12 +45,34 @@ public final class Children {
         return child;
     }
 
+    /** Starts a command with a {@link Mark}, which no other child inherits. */
+    static synchronized Process startMarked(long mark, Supplier<Process> start) {
+        return Kernel.withLimitOfFileLocks(mark, start);
+    }
+
+    /** The children that this process has not started. */
+    static List<ProcessHandle> adopted() {
+        return !adopts
+                ? List.of()
+                : ProcessHandle.current().children().filter(child -> !isStarted(child.pid())).toList();
+    }
+
+    /**
+     * Whether a process is this one, or a child that cannot be adopted. Both can have the mark of a command
+     * that other code has started at the same time.
+     */
+    static boolean isOwn(ProcessHandle process) {
+        ProcessHandle self = ProcessHandle.current();
+        return process.equals(self) || !adopts && process.parent().equals(Optional.of(self));
+    }
+
     /** It polls, because a thread that blocks in native code delays the end of the JVM. */
     private static void keepReaping() {
         try {
             while (true) {
                 Thread.sleep(REAP_INTERVAL);
                 var _ = reap();
+                ProcessFamily.watchStrays();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the JVM is ending

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -32,6 +34,11 @@ public final class GuardedChild {
     private static final Duration KILL_BEFORE_MAX = Duration.ofMillis(300);
     private static final Duration NOTICE_AFTER = Duration.ofSeconds(1);
 
+    /** The exit status after a signal is this plus its number. */
+    private static final int SIGNALLED = 128;
+    private static final int SIGNAL_MAX = 64;
+    private static final int SIGPIPE = 13;
+
     private final List<String> command;
     private final Map<String, String> variables;
     private final Duration termBefore;
@@ -43,6 +50,9 @@ public final class GuardedChild {
     private boolean asked;
     private boolean started;
     private boolean pollsRarely;
+    private boolean allowsDaemons;
+    private OptionalLong killAtNanos = OptionalLong.empty();
+    private OptionalInt exitStatus = OptionalInt.empty();
 
     /**
      * The reason why a guarantee ended, for messages. It comes from the lock or leadership itself, because
@@ -93,6 +103,15 @@ public final class GuardedChild {
         return this;
     }
 
+    /**
+     * Chooses whether the processes that the command has started continue unguarded if it ends without a
+     * signal. By default, they are waited for. Call this before {@link #run}.
+     */
+    public GuardedChild allowingDaemons(boolean allowed) {
+        allowsDaemons = allowed;
+        return this;
+    }
+
     private long pollMillis() {
         return pollsRarely
                 ? Math.clamp(guaranteedFor.get().minus(termBefore).toMillis(), POLL_MILLIS, RARE_POLL_MILLIS)
@@ -125,9 +144,15 @@ public final class GuardedChild {
             while (!child.waitFor(pollMillis(), TimeUnit.MILLISECONDS)) {
                 checkGuarantee();
             }
-            awaitOthers(family, exit);
+            if (!allowsDaemons || isStopped() || exit.hasSignalled() || isSignal(child.exitValue())) {
+                awaitOthers(family, exit);
+            }
+            if (guaranteedFor.get().isZero()) {
+                checkGuarantee(); // if this process was paused, the command may have worked without it
+            }
+            exitStatus = OptionalInt.of(child.exitValue());
         } catch (InterruptedException | RuntimeException e) {
-            family.end(true);
+            kill(family);
             throw e;
         } finally {
             runs(null);
@@ -137,7 +162,30 @@ public final class GuardedChild {
         if (isStopped() && exit.isAsked()) {
             throw new InterruptedException("this process was asked to end");
         }
-        return isStopped() ? OptionalInt.empty() : OptionalInt.of(child.exitValue());
+        return isStopped() ? OptionalInt.empty() : exitStatus;
+    }
+
+    /**
+     * Whether a signal has ended the command, or the last program of a script. SIGPIPE and 255, as of ssh,
+     * are ordinary ways to end.
+     */
+    private static boolean isSignal(int status) {
+        int signal = status - SIGNALLED;
+        return signal > 0 && signal <= SIGNAL_MAX && signal != SIGPIPE;
+    }
+
+    /** Returns only when all processes have ended, because the caller then releases its lock. */
+    private static void kill(ProcessFamily family) {
+        family.end(true);
+        while (!family.running().isEmpty()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            family.end(true);
+        }
+    }
+
+    /** The exit status of the command, also if it was stopped. Call it after {@link #run}. */
+    public OptionalInt exitStatus() {
+        return exitStatus;
     }
 
     private synchronized boolean mayStart() {
@@ -165,18 +213,12 @@ public final class GuardedChild {
                     && System.nanoTime() - since > NOTICE_AFTER.toNanos()) {
                 notified = true;
                 notices.accept("""
-                        the command has ended; waiting for what it started: %s; synodctl does not wait for \
-                        daemons that are started with env -u %s"""
-                        .formatted(names(others), Mark.VARIABLE));
+                        the command has ended; waiting for what it started: %s; to start a daemon on \
+                        purpose, use --allow-daemons"""
+                        .formatted(names(others)));
             }
             Thread.sleep(POLL_MILLIS);
             others = family.running();
-        }
-        if (!family.possibleDaemons().isEmpty()) {
-            notices.accept("""
-                    the command has ended, and these processes continue unguarded: %s; they hide their \
-                    environment, so they may be daemons; to guard a server, run it in the foreground"""
-                    .formatted(names(family.possibleDaemons())));
         }
     }
 
@@ -191,7 +233,8 @@ public final class GuardedChild {
         running = child;
     }
 
-    private synchronized boolean isStopped() {
+    /** Whether this class has asked the command to end, or has killed it. Thread-safe. */
+    public synchronized boolean isStopped() {
         return stopped;
     }
 
@@ -199,6 +242,14 @@ public final class GuardedChild {
     public synchronized void stop() {
         asked = true;
         checkGuarantee();
+    }
+
+    /** Like {@link #stop}, but also kills the command if it has not ended in time. Thread-safe. */
+    public synchronized void stopWithin(Duration patience) {
+        if (killAtNanos.isEmpty()) {
+            killAtNanos = OptionalLong.of(System.nanoTime() + patience.toNanos());
+        }
+        stop();
     }
 
     /**
@@ -211,7 +262,8 @@ public final class GuardedChild {
             return;
         }
         Duration left = guaranteedFor.get();
-        boolean force = left.compareTo(killBefore) <= 0;
+        boolean force = left.compareTo(killBefore) <= 0
+                || killAtNanos.isPresent() && System.nanoTime() - killAtNanos.getAsLong() >= 0;
         if (force || !stopped && (asked || left.compareTo(termBefore) <= 0)) {
             stopped = true;
             child.end(force);

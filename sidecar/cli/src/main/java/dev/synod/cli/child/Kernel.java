@@ -53,13 +53,11 @@ final class Kernel {
         }
     }
 
-    /** Whether this process may send signals to another one. */
-    static boolean maySignal(long pid) {
-        return call("kill", pid, 0, 0, 0);
-    }
-
-    /** Starts a process with this soft limit for file locks, unless the hard limit is lower. */
-    static synchronized Process withLimitOfFileLocks(long limit, Supplier<Process> start) {
+    /**
+     * Starts a process with this soft limit for file locks, unless the hard limit is lower. No other process
+     * may be started at the same time.
+     */
+    static Process withLimitOfFileLocks(long limit, Supplier<Process> start) {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment before = arena.allocate(JAVA_LONG, 2); // the soft and the hard limit
             boolean isChanged = call("prlimit", 0, RLIMIT_LOCKS, 0, before.address())

@@ -13,35 +13,33 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
  * A command and all processes that it started, at any depth. On Linux, a process whose parent has ended is
- * found by the {@link Mark} that it inherited, even if it has its own session. On other systems, a process is
- * found only while its parents run.
+ * found by the {@link Mark} that it inherited. On other systems, a process is found only while its parents
+ * run.
  *
- * <p>A process without the mark whose parent has ended is not part of the family. Daemons can be started this
- * way. A process with a hidden mark may be such a daemon, which would never end. It is stopped with the
- * family, but is not waited for if the command has ended by itself. Thread-safe.
+ * <p>A <i>stray</i> is a process without a mark that this process has adopted. Its origin is unknown, so it
+ * belongs to each command that has started before it. Thread-safe.
  */
 public final class ProcessFamily implements AutoCloseable {
-    /** The exit status after a signal is this plus its number. */
-    private static final int SIGNALLED = 128;
-    private static final int SIGNAL_MAX = 64;
-    private static final int SIGPIPE = 13;
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(5);
 
-    private static final SharedSearch<Map<Mark, List<ProcessHandle>>> BY_MARK =
+    private static final SharedSearch<Map<Long, List<ProcessHandle>>> BY_MARK =
             new SharedSearch<>(ProcessFamily::byMark);
+    private static final SharedSearch<List<ProcessHandle>> STRAYS = new SharedSearch<>(ProcessFamily::strays);
     private static final SharedSearch<Map<ProcessHandle, List<ProcessHandle>>> BY_PARENT =
             new SharedSearch<>(ProcessFamily::byParent);
     private static final SharedSearch<Boolean> IS_INTERRUPTED =
             new SharedSearch<>(ProcessFamily::isInterrupted);
 
+    private static final Set<ProcessFamily> OPEN = ConcurrentHashMap.newKeySet();
+
     private final Process command;
     private final long number;
-    private final Mark shown;
-    private final Mark hidden;
+    private final long startTicks;
 
     /** The command, and every process that was asked to end, until they have ended. */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
@@ -49,17 +47,12 @@ public final class ProcessFamily implements AutoCloseable {
     /** The processes without a running parent that the last search found. */
     private List<ProcessHandle> orphans = List.of();
 
-    /** The processes with a hidden mark that the last search found. */
-    private List<ProcessHandle> possibleDaemons = List.of();
-
     private boolean asked;
-    private boolean isStopped;
 
-    private ProcessFamily(Process command, long number) {
+    private ProcessFamily(Process command, long number, long startTicks) {
         this.command = command;
         this.number = number;
-        shown = new Mark(Long.toString(number), false);
-        hidden = new Mark(Long.toString(number), true);
+        this.startTicks = startTicks;
         known.add(command.toHandle());
     }
 
@@ -71,24 +64,35 @@ public final class ProcessFamily implements AutoCloseable {
      * @throws CommandException if the program does not exist or cannot be run
      */
     public static ProcessFamily start(List<String> command, Map<String, String> variables) {
-        long number = Mark.newNumber();
+        long number = Mark.next();
         Map<String, String> all = new HashMap<>(variables);
         all.put(Mark.VARIABLE, Long.toString(number));
         Watchdog.watch(number);
+        long startTicks = ProcessFiles.nowTicks();
         Process started;
         try {
-            started = Kernel.withLimitOfFileLocks(number, () -> UserCommand.start(command, all));
+            started = Children.startMarked(number, () -> UserCommand.start(command, all));
         } catch (RuntimeException e) {
             Watchdog.forget(number);
             throw e;
         }
         Watchdog.watch(started);
-        return new ProcessFamily(started, number);
+        var family = new ProcessFamily(started, number, startTicks);
+        OPEN.add(family);
+        return family;
+    }
+
+    /** Names the strays to the watchdog, which could not find them after the death of this process. */
+    static void watchStrays() {
+        List<ProcessHandle> strays = OPEN.isEmpty() ? List.of() : strays();
+        Watchdog.watchStrays(strays.stream()
+                .filter(stray -> OPEN.stream().anyMatch(family -> family.mayHaveStarted(stray))).toList());
     }
 
     /** Lets the processes that remain outlive this one. */
     @Override
     public void close() {
+        OPEN.remove(this);
         Watchdog.forget(number);
     }
 
@@ -141,6 +145,11 @@ public final class ProcessFamily implements AutoCloseable {
                 .anyMatch(each -> each.getName().equals("SIGINT handler"));
     }
 
+    /** Whether this process ends because of a Ctrl-C in its terminal, which has also reached its commands. */
+    static boolean hasCtrlC() {
+        return IS_INTERRUPTED.result() && !ProcessFiles.foreground(ProcessHandle.current()).isEmpty();
+    }
+
     /** Asks every process to end (TERM), or kills it (KILL). */
     public synchronized void end(boolean force) {
         if (force) {
@@ -170,19 +179,17 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     private void find() {
-        isStopped = true;
         known.addAll(orphans);
-        known.addAll(marked());
+        known.addAll(findOrphans());
         known.addAll(below(known));
     }
 
     /** Searches twice, because a process may start another one during the first search. */
     private void kill() {
-        isStopped = true;
         known.addAll(orphans);
         known.addAll(below(known));
         known.forEach(ProcessHandle::destroyForcibly); // this finds most processes, and quickly
-        known.addAll(marked());
+        known.addAll(findOrphans());
         known.addAll(below(known));
         known.forEach(ProcessHandle::destroyForcibly);
         known.removeIf(each -> !ProcessFiles.isRunning(each));
@@ -194,32 +201,13 @@ public final class ProcessFamily implements AutoCloseable {
         if (!known.isEmpty()) {
             return List.copyOf(known);
         }
-        orphans = orphans.stream().filter(each -> Mark.of(each).filter(this::counts).isPresent()).toList();
+        orphans = orphans.stream().filter(ProcessFiles::isRunning).toList();
         // A process that starts another one and ends may be missed while the list is read, but not twice in a
         // row.
         for (int i = 0; i < 2 && orphans.isEmpty(); i++) {
-            orphans = marked();
+            orphans = findOrphans();
         }
         return orphans;
-    }
-
-    /** The processes that remain, but may be daemons. Call it when {@link #running} has found none. */
-    synchronized List<ProcessHandle> possibleDaemons() {
-        return possibleDaemons;
-    }
-
-    private boolean counts(Mark mark) {
-        return mark.equals(shown) || mark.equals(hidden)
-                && (isStopped || command.isAlive() || wasKilled());
-    }
-
-    /**
-     * Whether a signal has ended the command, or the last program of a script. SIGPIPE and 255, as of ssh,
-     * are ordinary ways to end.
-     */
-    private boolean wasKilled() {
-        int signal = command.exitValue() - SIGNALLED;
-        return signal > 0 && signal <= SIGNAL_MAX && signal != SIGPIPE;
     }
 
     /** The processes and all their descendants. */
@@ -242,23 +230,31 @@ public final class ProcessFamily implements AutoCloseable {
         return found;
     }
 
-    private List<ProcessHandle> marked() {
-        Map<Mark, List<ProcessHandle>> all = BY_MARK.result();
-        possibleDaemons = all.getOrDefault(hidden, List.of());
-        return Stream.of(shown, hidden).filter(this::counts)
-                .flatMap(mark -> all.getOrDefault(mark, List.of()).stream()).toList();
+    private List<ProcessHandle> findOrphans() {
+        return Stream.concat(BY_MARK.result().getOrDefault(number, List.of()).stream(),
+                STRAYS.result().stream().filter(this::mayHaveStarted)).filter(ProcessFiles::isRunning)
+                .toList();
     }
 
-    private static Map<Mark, List<ProcessHandle>> byMark() {
-        Map<Mark, List<ProcessHandle>> found = new HashMap<>();
+    private boolean mayHaveStarted(ProcessHandle stray) {
+        return ProcessFiles.startTicks(stray) >= startTicks;
+    }
+
+    private static List<ProcessHandle> strays() {
+        return Children.adopted().stream().filter(each -> Mark.of(each).isEmpty()).toList();
+    }
+
+    private static Map<Long, List<ProcessHandle>> byMark() {
+        Map<Long, List<ProcessHandle>> found = new HashMap<>();
         if (!Files.isDirectory(ProcessFiles.FOLDER)) {
             return found;
         }
         try (DirectoryStream<Path> processes = Files.newDirectoryStream(ProcessFiles.FOLDER, "[0-9]*")) {
             for (Path each : processes) {
                 ProcessHandle.of(Long.parseLong(each.getFileName().toString()))
-                        .ifPresent(process -> Mark.of(process).ifPresent(
-                                mark -> found.computeIfAbsent(mark, _ -> new ArrayList<>()).add(process)));
+                        .ifPresent(process -> Mark.of(process).stream()
+                                .filter(_ -> !Children.isOwn(process)).forEach(mark -> found
+                                        .computeIfAbsent(mark, _ -> new ArrayList<>()).add(process)));
             }
         } catch (IOException e) {
             return found; // descendants of running processes are found without it

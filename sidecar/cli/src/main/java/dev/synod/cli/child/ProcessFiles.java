@@ -14,13 +14,32 @@ final class ProcessFiles {
 
     private ProcessFiles() {}
 
-    /** Whether a process runs. A zombie, whose parent has not yet asked for its exit status, does not. */
+    /**
+     * Whether a process runs. A zombie, whose parent has not yet asked for its exit status, does not, unless
+     * only its first thread has ended.
+     */
     static boolean isRunning(ProcessHandle process) {
         if (!process.isAlive()) {
             return false;
         }
-        String state = afterName(process);
-        return state.isEmpty() || "ZX".indexOf(state.charAt(0)) < 0;
+        String[] fields = afterName(process).split(" ", 19); // the first has the state, the 18th the threads
+        return fields.length < 19 || !"ZX".contains(fields[0]) || Integer.parseInt(fields[17]) > 1;
+    }
+
+    /** The time since the machine has started, in hundredths of a second; 0 if it is not known. */
+    static long nowTicks() {
+        try {
+            String seconds = Files.readString(FOLDER.resolve("uptime")).split(" ", 2)[0];
+            return Long.parseLong(seconds.replace(".", ""));
+        } catch (IOException | NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /** When a process has started, in the unit of {@link #nowTicks}; -1 if it is not known. */
+    static long startTicks(ProcessHandle process) {
+        String[] fields = afterName(process).split(" ", 21);
+        return fields.length < 21 ? -1 : Long.parseLong(fields[19]);
     }
 
     /** Whether the kernel has begun to end a process, or has ended it. */

@@ -98,9 +98,9 @@ public final class ReleaseOnExit implements AutoCloseable {
 
     /**
      * Reports that the command has ended.
-    *
+     *
      * @param all whether this process now releases everything, so that it must not be interrupted
-    */
+     */
     synchronized void finished(ProcessFamily command, boolean all) {
         running.remove(command);
         releases = all;
@@ -134,7 +134,11 @@ public final class ReleaseOnExit implements AutoCloseable {
             holder.interrupt();
             return true;
         }
-        return finishWithin.isPositive() && (!running.isEmpty() || releases);
+        return finishWithin.isPositive() && (!running.isEmpty() || releases) && !ProcessFamily.hasCtrlC();
+    }
+
+    private synchronized boolean hasCommands() {
+        return !running.isEmpty();
     }
 
     private synchronized List<ProcessFamily> commandsToEnd() {
@@ -155,6 +159,9 @@ public final class ReleaseOnExit implements AutoCloseable {
                     .map(command -> Thread.ofPlatform().name("end-command").start(() -> end(command)))
                     .toList()) {
                 ending.join();
+            }
+            while (hasCommands()) { // a process of another user survives KILL, and still needs the lock
+                Thread.sleep(GuardedChild.POLL_MILLIS);
             }
             // If the sidecar does not answer, nothing can be released, so do not wait long.
             var _ = isClosedWithin(REST_MAX);

@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,20 +42,15 @@ final class Watchdog {
                 [ $# = 0 ] || printf "$format\\n" "$@" | grep -lswFf - /proc/[0-9]*/"$file"
             }
             stop() {
-                condition=$1 new=
-                shift
+                new=
                 for id; do
                     id=${id#/proc/}
                     id=${id%/*}
                     case $found in *" $id "*) continue ;; esac
-                    read -r name </proc/$id/comm && [ "$name" != "$0" ] && $condition || continue
+                    read -r name </proc/$id/comm && [ "$name" != "$0" ] || continue
                     found="$found$id " new="$new $id"
                 done
                 kill -STOP $new
-            }
-            is_hidden() {
-                ! true </proc/$id/environ ||
-                    tr '\\n\\000' '.\\n' </proc/$id/environ | grep -qv =
             }
             found=' ' commands= marks=
             for id in $watched; do
@@ -63,17 +59,18 @@ final class Watchdog {
                     *) commands="$commands $id" ;;
                 esac
             done
-            stop true $commands
+            stop $commands
             for round in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16; do
                 before=$found
-                stop true $(search environ "$1=%s" $marks)
-                stop true $(search status 'PPid:\\t%s' $found)
-                stop is_hidden $(search limits %s $marks)
+                stop $(search environ "$1=%s" $marks)
+                stop $(search status 'PPid:\\t%s' $found)
+                stop $(search limits %s $marks)
                 [ "$found" != "$before" ] || [ $round = 1 ] || break
             done
             kill -KILL $found""";
 
     private static final Set<String> WATCHED = new HashSet<>();
+    private static List<String> strays = List.of();
     private static @Nullable Process shell;
 
     private Watchdog() {}
@@ -87,11 +84,19 @@ final class Watchdog {
         add("mark=" + mark);
     }
 
-    /** Also kills this command if it has cleared its environment. */
+    /** Also kills this command if it has lost its mark. */
     static void watch(Process command) {
         String id = Long.toString(command.pid());
         add(id);
         var _ = command.onExit().thenRun(() -> remove(id));
+    }
+
+    /** Replaces the processes that are watched although they have neither a mark nor a watched parent. */
+    static synchronized void watchStrays(List<ProcessHandle> processes) {
+        List<String> ids = processes.stream().map(each -> Long.toString(each.pid())).toList();
+        strays.stream().filter(id -> !ids.contains(id)).forEach(Watchdog::remove);
+        ids.forEach(Watchdog::add);
+        strays = ids;
     }
 
     /** Forgets the processes with a mark. After the last one, it ends the shell and waits for that. */
@@ -115,8 +120,6 @@ final class Watchdog {
         }
         var builder = new ProcessBuilder("/bin/sh", "-c", SCRIPT, "synod-watchdog", Mark.VARIABLE)
                 .redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD).directory(new File("/"));
-        // Otherwise a synodctl that has started this one would treat it as a part of its command.
-        builder.environment().remove(Mark.VARIABLE);
         builder.environment().put("PATH", "/usr/bin:/bin:" + System.getenv().getOrDefault("PATH", "/sbin"));
         builder.environment().put("LC_ALL", "C"); // an environment need not be text
         return UserCommand.start(builder);

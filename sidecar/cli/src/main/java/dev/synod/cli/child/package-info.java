@@ -4,7 +4,8 @@
  * <p>In: a command line, and how long the lock or leadership is guaranteed. Out: the exit status of the
  * command, or that it was stopped.
  *
- * <p>It may start, signal and end its own processes. Of Synod, it uses only exceptions.
+ * <p>It may start, signal and end its own processes, and delete their files. Of Synod, it uses only
+ * exceptions.
  */
 @NullMarked
 package dev.synod.cli.child;

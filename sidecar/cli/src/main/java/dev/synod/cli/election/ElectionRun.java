@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.command.DaemonOption;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ClientOptions;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -73,6 +75,8 @@ final class ElectionRun implements Callable<Integer> {
 
     @Mixin private ClientOptions client = new ClientOptions();
 
+    @Mixin private DaemonOption daemons = new DaemonOption();
+
     // spotless:off
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME",
             description = "The name of the election.")
@@ -105,7 +109,10 @@ final class ElectionRun implements Callable<Integer> {
 
     /** Leaderships that were lost. */
     private final Set<Leadership> lost = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable GuardedChild running;
+    private volatile @Nullable Running running;
+
+    /** The command of a leadership; {@code ended} is completed when all its processes have ended. */
+    private record Running(Leadership leadership, GuardedChild child, CompletableFuture<Void> ended) {}
 
     @Override
     public Integer call() throws InterruptedException {
@@ -200,9 +207,14 @@ final class ElectionRun implements Callable<Integer> {
                 "SYNOD_ELECTION_NAME", name,
                 "SYNOD_CANDIDATE_ID", candidate(),
                 "SYNOD_FENCING_TOKEN", leadership.fencingToken().toString()), ttl, leadership::guaranteedFor,
-                Notices.of(spec));
-        running = child;
-        return child.run(exit);
+                Notices.of(spec)).allowingDaemons(daemons.isAllowed());
+        var ended = new CompletableFuture<Void>();
+        running = new Running(leadership, child, ended);
+        try {
+            return child.run(exit);
+        } finally {
+            ended.complete(null);
+        }
     }
 
     /**
@@ -229,9 +241,10 @@ final class ElectionRun implements Callable<Integer> {
         @Override
         public void onDeposed(Leadership leadership, Loss why) {
             lost.add(leadership);
-            GuardedChild child = running;
-            if (child != null) {
-                child.checkGuarantee();
+            Running command = running;
+            if (command != null && command.leadership().equals(leadership)) {
+                command.child().checkGuarantee();
+                command.ended().join(); // the next leader is elected when this method returns
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
 import dev.synod.cli.child.UserCommand;
+import dev.synod.cli.command.DaemonOption;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ClientOptions;
@@ -74,6 +75,8 @@ final class GroupRun implements Callable<Integer> {
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private ClientOptions client = new ClientOptions();
+
+    @Mixin private DaemonOption daemons = new DaemonOption();
 
     // spotless:off
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the group.")
@@ -165,7 +168,8 @@ final class GroupRun implements Callable<Integer> {
         try (Replica replica = started(group::join)) {
             awaitJoined(replica);
             return new GuardedChild(command, Map.of("SYNOD_GROUP_NAME", name), client.ttl(),
-                    () -> WITHOUT_LIMIT, Notices.of(spec)).run(exit).orElseThrow();
+                    () -> WITHOUT_LIMIT, Notices.of(spec)).allowingDaemons(daemons.isAllowed()).run(exit)
+                    .orElseThrow();
         }
     }
 
@@ -173,7 +177,7 @@ final class GroupRun implements Callable<Integer> {
     private int runShards(Group group, int count, ReleaseOnExit exit) throws InterruptedException {
         var task = new ShardCommand(command,
                 Map.of("SYNOD_GROUP_NAME", name, "SYNOD_SHARDS", Integer.toString(count)), client.ttl(), exit,
-                Notices.of(spec));
+                daemons.isAllowed(), Notices.of(spec));
         Group sharded = group.shards(count).maxShards(maxShards == null ? 0 : maxShards);
         try (Replica replica = started(() -> sharded.start(task))) {
             awaitJoined(replica);

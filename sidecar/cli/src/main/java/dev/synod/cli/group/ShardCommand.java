@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * @param variables those that all shards have
  */
 record ShardCommand(List<String> command, Map<String, String> variables, Duration ttl, ReleaseOnExit exit,
-        Consumer<String> notices) implements ShardTask {
+        boolean allowsDaemons, Consumer<String> notices) implements ShardTask {
     private static final Duration POLL = Duration.ofMillis(100);
 
     /** A failure that the user has been notified of. The group shows its text. */
@@ -49,7 +49,8 @@ record ShardCommand(List<String> command, Map<String, String> variables, Duratio
         all.put("SYNOD_FENCING_TOKEN", shard.fencingToken().toString());
         notices.accept("%s starts, with the token %s".formatted(shard, shard.fencingToken()));
         GuardedChild child = new GuardedChild(command, all, ttl, () -> keptFor(shard),
-                notice -> notices.accept(shard + ": " + notice)).pollingRarely();
+                notice -> notices.accept(shard + ": " + notice)).pollingRarely()
+                .allowingDaemons(allowsDaemons);
         OptionalInt status;
         try {
             status = await(child);

@@ -3,9 +3,11 @@ package dev.synod.cli.job;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.failure.Unanswered;
+import dev.synod.cli.child.Completion;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
 import dev.synod.cli.child.UserCommand;
+import dev.synod.cli.command.DaemonOption;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ClientOptions;
@@ -47,15 +49,21 @@ import picocli.CommandLine.Spec;
                     0. After any run, synodctl waits for the next one.""",
             "",
             """
+                    A command that ends after a signal may have stopped early. So its run is recorded as \
+                    lost, even with the status 0, unless the command has created the file that \
+                    SYNOD_FINISHED_FILE names.""",
+            "",
+            """
                     A run holds the lock NAME until the command and all processes that it started have \
                     ended. If the lock cannot be renewed in time, they are asked to end (TERM), and killed \
                     (KILL) before another run can start. The run is then recorded as lost. After job stop \
-                    and at --time-limit, the processes get TERM, and KILL follows a little less than --ttl \
-                    later.""",
+                    and at --time-limit, the processes get TERM, and KILL follows at most --ttl later.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {
-            "any:with --once, the exit status of the command, or 0 if no run was due",
+            "any:with --once, the exit status of the command",
+            "0:with --once, also if the latest planned time has succeeded elsewhere, or the job is paused",
+            "1:with --once, the latest planned time has failed elsewhere, or was missed",
             "64:the schedule or another setting is invalid, or the command cannot be started",
             "69:no sidecar answers at the start; with --once, also if the cluster has no quorum",
             "76:with --once, the run was lost or stopped, or has exceeded its time limit"},
@@ -67,6 +75,7 @@ import picocli.CommandLine.Spec;
 final class JobRunCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 20;
     private static final long PAUSE_MILLIS = 1_000;
+    private static final String FINISH_SECONDS = "25";
     /** The exit statuses after INT and TERM, which a terminal or a supervisor also sends to the command. */
     private static final List<Integer> SIGNALLED = List.of(130, 143);
 
@@ -75,6 +84,8 @@ final class JobRunCommand implements Callable<Integer> {
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private ClientOptions client = new ClientOptions();
+
+    @Mixin private DaemonOption daemons = new DaemonOption();
 
     // spotless:off
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the job.")
@@ -119,15 +130,17 @@ final class JobRunCommand implements Callable<Integer> {
             description = "Stop a run that takes longer, which then counts as failed; default no limit.")
     private @Nullable Duration timeLimit;
 
-    @Option(names = "--finish-within", paramLabel = "DURATION", defaultValue = "0s", converter = Spans.class,
+    @Option(names = "--finish-within", paramLabel = "DURATION", converter = Spans.class,
             description = """
                     When synodctl is asked to end, take no new run, and let the current one continue for \
-                    DURATION before it gets TERM; default ${DEFAULT-VALUE}. Give the pod a longer \
-                    terminationGracePeriodSeconds.""")
-    private Duration finishWithin = Duration.ZERO;
+                    DURATION before it gets TERM; default $SYNOD_FINISH_SECONDS, else 25s. Give the pod a \
+                    longer terminationGracePeriodSeconds.""")
+    private @Nullable Duration finishWithin;
 
     @Option(names = "--once",
-            description = "Run the command only if a planned time is due now, and then exit.")
+            description = """
+                    Run the command only if a planned time is due now, and then exit. If another client has \
+                    taken that time, wait for its run, and fail unless it has succeeded.""")
     private boolean once;
     // spotless:on
 
@@ -141,17 +154,18 @@ final class JobRunCommand implements Callable<Integer> {
         }
         UserCommand.check(command); // now, and not at the first planned time
         refuseAmbiguousZone();
-        try (ReleaseOnExit exit = new ReleaseOnExit(finishWithin);
+        Duration finish = finishWithin != null ? finishWithin : defaultFinishWithin();
+        try (ReleaseOnExit exit = new ReleaseOnExit(finish);
                 Notices.OfClient _ = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
-            Job job = ClientOptions.checked(() -> job(coordination));
+            Job job = ClientOptions.checked(() -> job(coordination).finishWithin(finish));
+            var current = new CurrentTime(options, name, this::say);
             while (true) {
                 Optional<Run> due = once ? next(job) : awaitRun(job);
-                if (due.isEmpty()) {
-                    say("no run of the job %s is due, or another client runs it".formatted(name));
+                if (due.isEmpty() && current.awaitSuccess()) {
                     return ExitStatus.OK.status();
                 }
-                OptionalInt status = perform(due.get(), exit);
+                OptionalInt status = due.isEmpty() ? OptionalInt.empty() : perform(due.get(), exit);
                 if (once && status.isPresent()) {
                     return status.getAsInt();
                 }
@@ -160,9 +174,17 @@ final class JobRunCommand implements Callable<Integer> {
         }
     }
 
+    private static Duration defaultFinishWithin() {
+        String seconds = System.getenv().getOrDefault("SYNOD_FINISH_SECONDS", FINISH_SECONDS);
+        if (!seconds.matches("[0-9]{1,9}")) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "SYNOD_FINISH_SECONDS is '%s'; allowed: whole seconds, such as 25".formatted(seconds));
+        }
+        return Duration.ofSeconds(Long.parseLong(seconds));
+    }
+
     private Job job(Coordination coordination) {
-        Job job = coordination.job(name, schedule).zone(zone).attempts(attempts).retries(retries)
-                .finishWithin(finishWithin);
+        Job job = coordination.job(name, schedule).zone(zone).attempts(attempts).retries(retries);
         job = timeLimit == null ? job : job.timeLimit(timeLimit);
         return catchUp == null ? job : job.catchUp(catchUp);
     }
@@ -216,51 +238,86 @@ final class JobRunCommand implements Callable<Integer> {
      * @return the exit status for {@code --once}; empty if the command was not started
      */
     private OptionalInt perform(Run run, ReleaseOnExit exit) throws InterruptedException {
-        GuardedChild child = new GuardedChild(command, Map.of(
-                "SYNOD_JOB_NAME", name,
-                "SYNOD_PLANNED_TIME", run.planned().toString(),
-                "SYNOD_JOB_ATTEMPT", Integer.toString(run.attempt()),
-                "SYNOD_JOB_TRIGGERED", Boolean.toString(run.isTriggered()),
-                "SYNOD_FENCING_TOKEN", run.fencingToken().toString()), client.ttl(), () -> keptFor(run),
-                this::say);
-        run.onLost(loss -> child.stop());
-        Outcome outcome = Outcome.LOST;
-        String error = "";
-        boolean isGraceful = false;
-        try {
-            if (!isGuaranteed(run)) {
-                return OptionalInt.empty();
+        Ending ending = Ending.NOT_STARTED;
+        try (Completion completion = new Completion()) {
+            GuardedChild child = new GuardedChild(command, Map.of(
+                    "SYNOD_JOB_NAME", name,
+                    "SYNOD_PLANNED_TIME", run.planned().toString(),
+                    "SYNOD_JOB_ATTEMPT", Integer.toString(run.attempt()),
+                    "SYNOD_JOB_TRIGGERED", Boolean.toString(run.isTriggered()),
+                    "SYNOD_FENCING_TOKEN", run.fencingToken().toString(),
+                    Completion.VARIABLE, completion.file().toString()), client.ttl(), () -> keptFor(run),
+                    this::say).allowingDaemons(daemons.isAllowed());
+            run.onLost(loss -> child.stopWithin(client.ttl()));
+            try {
+                if (isGuaranteed(run)) {
+                    say("%s starts, with the token %s".formatted(run, run.fencingToken()));
+                    var _ = child.run(exit);
+                }
+            } finally {
+                // NOT_STARTED for a command that has started would let its planned time start twice.
+                if (child.hasStarted()) {
+                    ending = Ending.LOST; // also if the next line throws
+                    ending = judge(run, child, completion, exit);
+                }
             }
-            say("%s starts, with the token %s".formatted(run, run.fencingToken()));
-            OptionalInt status = child.run(exit);
-            if (!child.hasStarted()) {
-                return OptionalInt.empty();
-            }
-            if (status.isEmpty()) {
-                say("%s %s, and the command was stopped: %s".formatted(run,
-                        run.stoppingFor().isZero() ? "was lost" : "was asked to stop",
-                        GuardedChild.whyEnded(run::ensureHeld)));
-                return OptionalInt.of(ExitStatus.LOST.status());
-            }
-            if (status.getAsInt() == 0) {
-                outcome = Outcome.SUCCEEDED;
-                say(run + " has succeeded");
-            } else if (exit.hasSignalled() || exit.isAsked() && SIGNALLED.contains(status.getAsInt())) {
-                isGraceful = true; // as in a rollout; --attempts repeats the run
-                say(run + " was lost, because synodctl was asked to end");
-            } else {
-                outcome = Outcome.FAILED;
-                error = "exit status " + status.getAsInt();
-                say("%s has failed with the %s".formatted(run, error));
-            }
-            return status;
         } finally {
-            // NOT_STARTED for a command that has started would let its planned time start twice.
-            outcome = child.hasStarted() ? outcome : Outcome.NOT_STARTED;
-            boolean isStored = isGraceful ? run.endByShutdown() : run.end(outcome, error);
-            if (!isStored && outcome != Outcome.LOST && !(child.hasStarted() && run.awaitStored())) {
-                say("the cluster has not confirmed this outcome, and may record the run as lost");
+            record(run, ending);
+        }
+        return ending.equals(Ending.NOT_STARTED) ? OptionalInt.empty() : OptionalInt.of(ending.status());
+    }
+
+    /**
+     * How a run has ended.
+     *
+     * @param status the exit status for {@code --once}
+     * @param isGraceful whether a shutdown has interrupted it, as in a rollout, so that it uses no attempt
+     */
+    private record Ending(Outcome outcome, int status, boolean isGraceful) {
+        static final Ending NOT_STARTED = new Ending(Outcome.NOT_STARTED, 0, false);
+        static final Ending LOST = new Ending(Outcome.LOST, ExitStatus.LOST.status(), false);
+        static final Ending SHUT_DOWN = new Ending(Outcome.LOST, ExitStatus.LOST.status(), true);
+    }
+
+    private Ending judge(Run run, GuardedChild child, Completion completion, ReleaseOnExit exit) {
+        int status = child.exitStatus().orElse(-1);
+        boolean isShutDown = exit.hasSignalled() || completion.wasSignalledByOthers()
+                || exit.isAsked() && (child.isStopped() || SIGNALLED.contains(status));
+        boolean isSignalled = isShutDown || child.isStopped();
+        if (status == 0 && (!isSignalled || completion.isDeclared())) {
+            run.markFinished();
+            if (isShutDown || !isSignalled) {
+                say(run + " has succeeded");
+                return new Ending(Outcome.SUCCEEDED, status, false);
             }
+            // The sidecar records a stop, an exceeded time limit and a lost lock, whatever is reported.
+            say("%s has finished, but only after its signal: %s".formatted(run,
+                    GuardedChild.whyEnded(run::ensureHeld)));
+            return new Ending(Outcome.SUCCEEDED, ExitStatus.LOST.status(), false);
+        }
+        if (isShutDown) {
+            say(run + " was lost, because synodctl was asked to end" + (status == 0
+                    ? "; if the command has completed its work, let it create $" + Completion.VARIABLE
+                    : ""));
+            return Ending.SHUT_DOWN;
+        }
+        if (isSignalled || child.exitStatus().isEmpty()) {
+            say("%s %s, and the command was stopped: %s".formatted(run,
+                    run.stoppingFor().isZero() ? "was lost" : "was asked to stop",
+                    GuardedChild.whyEnded(run::ensureHeld)));
+            return Ending.LOST;
+        }
+        say("%s has failed with the exit status %s".formatted(run, status));
+        return new Ending(Outcome.FAILED, status, false);
+    }
+
+    private void record(Run run, Ending ending) {
+        Outcome outcome = ending.outcome();
+        boolean isStored = ending.isGraceful()
+                ? run.endByShutdown()
+                : run.end(outcome, outcome == Outcome.FAILED ? "exit status " + ending.status() : "");
+        if (!isStored && outcome != Outcome.LOST && !(outcome != Outcome.NOT_STARTED && run.awaitStored())) {
+            say("the cluster has not confirmed this outcome, and may record the run as lost");
         }
     }
 

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.GuardedChild;
 import dev.synod.cli.child.ReleaseOnExit;
+import dev.synod.cli.command.DaemonOption;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.sidecar.ClientOptions;
@@ -76,6 +77,8 @@ final class LockRun implements Callable<Integer> {
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private ClientOptions client = new ClientOptions();
+
+    @Mixin private DaemonOption daemons = new DaemonOption();
 
     // spotless:off
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME",
@@ -185,7 +188,7 @@ final class LockRun implements Callable<Integer> {
         return new GuardedChild(command, Map.of(
                 "SYNOD_LOCK_NAME", name,
                 "SYNOD_FENCING_TOKEN", tokens.map(FencingToken::toString).collect(Collectors.joining(","))),
-                ttl, guaranteedFor, Notices.of(spec));
+                ttl, guaranteedFor, Notices.of(spec)).allowingDaemons(daemons.isAllowed());
     }
 
     private int run(GuardedChild child, ReleaseOnExit exit, String subject, Runnable ensureHeld)

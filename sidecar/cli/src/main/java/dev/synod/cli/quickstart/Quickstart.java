@@ -60,7 +60,7 @@ final class Quickstart {
                 compareDigests();
             }
         } finally {
-            sidecars.forEach(Coordination::close);
+            sidecars.forEach(Coordination::forceClose);
         }
     }
 

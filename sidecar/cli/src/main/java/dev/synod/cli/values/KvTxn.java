@@ -104,7 +104,8 @@ final class KvTxn implements Callable<Integer> {
         if (response.getResultsList().stream().anyMatch(result -> result.getFound().getMore())) {
             throw new CommandException(ExitStatus.IO, """
                     the transaction was run, but a value is left out, because its reads return only about \
-                    1 MiB together; use synodctl kv get --at-revision %s""".formatted(response.getRevision()));
+                    1 MiB together; use synodctl kv get --at-revision %s"""
+                    .formatted(response.getRevision()));
         }
         return (response.getSucceeded() ? ExitStatus.OK : ExitStatus.NO).status();
     }

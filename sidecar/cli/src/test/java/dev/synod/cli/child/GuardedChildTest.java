@@ -35,6 +35,9 @@ final class GuardedChildTest {
     static final String TITLED = """
             perl -e '$0 = "worker"; open F, ">pid"; print F $$; close F; open F, ">up"; sleep 600'""";
 
+    private static final String SLEEPER = "/bin/sh -c 'echo $$ > pid; : > up; exec sleep 600'";
+    private static final String IN_BACKGROUND = " & until [ -e up ]; do sleep 0.02; done";
+
     @TempDir private Path folder = Path.of("");
 
     private final List<String> notices = new CopyOnWriteArrayList<>();
@@ -78,8 +81,12 @@ final class GuardedChildTest {
     }
 
     private OptionalInt run(String script, Supplier<Duration> guaranteedFor) throws InterruptedException {
+        return child(script, guaranteedFor).run(exit);
+    }
+
+    private GuardedChild child(String script, Supplier<Duration> guaranteedFor) {
         return new GuardedChild(List.of("sh", "-c", "cd \"$HERE\" || exit; " + script),
-                Map.of("TOKEN", "17", "HERE", folder.toString()), TTL, guaranteedFor, notices::add).run(exit);
+                Map.of("TOKEN", "17", "HERE", folder.toString()), TTL, guaranteedFor, notices::add);
     }
 
     private BooleanSupplier there(String name) {
@@ -132,6 +139,28 @@ final class GuardedChildTest {
         run("trap 'sleep 0.1 && touch cleaned; exit' TERM; sh -c 'touch up; exec sleep 600' & wait",
                 runningOut(there("up")));
         assertThat(folder.resolve("cleaned")).exists();
+    }
+
+    @Test
+    void aChildThatIgnoresAStopIsKilledAfterItsTimeAlthoughTheGuaranteeLasts() throws Exception {
+        GuardedChild child =
+                child("trap '' TERM; touch up; while true; do sleep 0.02; done", GuardedChildTest::forEver);
+        var status = new FutureTask<>(() -> child.run(exit));
+        Thread.ofPlatform().start(status);
+        await().atMost(Duration.ofMinutes(1)).until(there("up")::getAsBoolean);
+
+        child.stopWithin(Duration.ofMillis(100));
+
+        assertThat(status.get()).isEmpty();
+        assertThat(child.exitStatus()).hasValue(137);
+    }
+
+    /** As after a pause of this process, the loss is seen only when the command has ended. */
+    @Test
+    void aChildThatHasOutlastedItsGuaranteeHasNoStatus() throws Exception {
+        BooleanSupplier hasEnded = () -> there("up").getAsBoolean() && ProcessHandle.current().children()
+                .noneMatch(each -> each.info().commandLine().orElse("").contains("touch up"));
+        assertThat(run("touch up", new Ending(hasEnded, true))).isEmpty();
     }
 
     @Test
@@ -203,15 +232,14 @@ final class GuardedChildTest {
         assertEnded("pid");
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"env -i " + SLEEPER, "env -u SYNOD_COMMAND_ID setsid " + SLEEPER, TITLED,
+        "env -i PATH=/usr/bin:/bin " + TITLED})
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void aDaemonWithoutTheVariableIsNotStopped() throws Exception {
-        assertThat(run("env -u SYNOD_COMMAND_ID setsid sh -c 'echo $$ > pid; touch up;"
-                + " exec sleep 600' &", GuardedChildTest::forEver)).hasValue(0);
-        await().atMost(Duration.ofMinutes(1)).until(there("up")::getAsBoolean);
-        ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
-        assertThat(ProcessFiles.isRunning(daemon)).isTrue();
-        daemon.destroyForcibly();
+    void aWorkerIsWaitedForWhateverItsEnvironmentAndTitle(String worker) throws Exception {
+        assertThat(run(worker + IN_BACKGROUND, new Ending(() -> !notices.isEmpty(), true))).isEmpty();
+        assertThat(notices).singleElement().asString().contains("waiting for", "process " + pid("pid"));
+        assertEnded("pid");
     }
 
     @Test
@@ -223,9 +251,9 @@ final class GuardedChildTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void aWorkerWithATitleIsWaitedForIfItsCommandWasKilled() throws Exception {
-        OptionalInt status = run(TITLED + " & until [ -e up ]; do sleep 0.02; done; kill -KILL $$",
-                new Ending(() -> !notices.isEmpty(), true));
+    void anAllowedDaemonIsWaitedForIfItsCommandWasKilled() throws Exception {
+        OptionalInt status = child(TITLED + IN_BACKGROUND + "; kill -KILL $$",
+                new Ending(() -> !notices.isEmpty(), true)).allowingDaemons(true).run(exit);
         assertThat(status).isEmpty();
         assertThat(notices).singleElement().asString().contains("waiting for", "process " + pid("pid"));
         assertEnded("pid");
@@ -234,14 +262,13 @@ final class GuardedChildTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 141, 255})
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void aDaemonWithATitleIsNamedButNotWaitedFor(int status) throws Exception {
-        String daemonizes = "env -u SYNOD_COMMAND_ID " + TITLED + " & until [ -e up ]; do sleep 0.02; done";
-        assertThat(run(daemonizes + "; exit " + status, GuardedChildTest::forEver)).hasValue(status);
+    void anAllowedDaemonIsNotWaitedFor(int status) throws Exception {
+        assertThat(child(TITLED + IN_BACKGROUND + "; exit " + status, GuardedChildTest::forEver)
+                .allowingDaemons(true).run(exit)).hasValue(status);
         ProcessHandle daemon = ProcessHandle.of(pid("pid")).orElseThrow();
         boolean runs = ProcessFiles.isRunning(daemon);
         daemon.destroyForcibly();
         assertThat(runs).isTrue();
-        assertThat(notices).singleElement().asString().contains("unguarded: process " + daemon.pid());
     }
 
     private long pid(String file) throws IOException {

@@ -26,6 +26,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeftoversTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+    /** A worker that has lost its parent and both marks. */
+    private static final String STRAY =
+            "(ulimit -x unlimited; env -i /bin/sh -c 'echo $$ >pid; : >up; exec sleep 600' &)";
+
     @TempDir private Path folder = Path.of("");
 
     private final List<ProcessHandle> started = new ArrayList<>();
@@ -39,7 +43,8 @@ final class LeftoversTest {
             Duration ttl = Duration.ofHours(1);
             try (ReleaseOnExit exit = new ReleaseOnExit()) {
                 var _ = new GuardedChild(List.of(command), Map.of(), ttl,
-                        () -> Files.exists(Path.of("lost")) ? Duration.ZERO : ttl, notice -> {}).run(exit);
+                        () -> Files.exists(Path.of("lost")) ? Duration.ZERO : ttl, System.out::println)
+                        .run(exit);
             } catch (CommandException e) {
                 System.out.println("not started");
             }
@@ -109,9 +114,54 @@ final class LeftoversTest {
         assertThat(guard.isAlive()).isTrue();
     }
 
-    /** Only its parent leads to the first worker, and only its limit for file locks to the second. */
+    @Test
+    void anAdoptedWorkerWithoutAnyMarkIsWaitedForAndStopped() throws Exception {
+        Process guard = start(Guard.class, "bash", "-c", STRAY);
+        ProcessHandle worker = awaitWorker();
+        assertThat(guard.inputReader().lines().filter(line -> line.contains("waiting for")).findFirst())
+                .get().asString().contains("process " + worker.pid());
+
+        Files.createFile(folder.resolve("lost"));
+
+        guard.waitFor();
+        assertThat(ProcessFiles.isRunning(worker)).isFalse();
+    }
+
+    @Test
+    void aChildFromBeforeTheCommandIsNotWaitedFor() throws Exception {
+        List<String> words = new ArrayList<>(
+                List.of("sh", "-c", "sleep 600 >&- 2>&- & echo $! >pid; : >up; exec \"$@\"", "-"));
+        words.addAll(java(Guard.class, "true").command());
+        Process guard = new ProcessBuilder(words).directory(folder.toFile()).start();
+        started.add(guard.toHandle());
+        ProcessHandle earlier = awaitWorker();
+
+        assertThat(guard.waitFor()).isZero();
+        assertThat(ProcessFiles.isRunning(earlier)).isTrue();
+    }
+
+    @Test
+    void anAdoptedWorkerWithoutAnyMarkDoesNotOutliveAKilledGuard() throws Exception {
+        // The guard names its strays after it has removed zombies, so the second removal follows that.
+        Process guard = start(Guard.class, "bash", "-c", STRAY + """
+                ; until [ -e up ]; do sleep 0.02; done
+                for round in 1 2; do
+                    orphan=$(sleep 0.1 >&- & echo $!)
+                    while [ -e /proc/$orphan ]; do sleep 0.02; done
+                done
+                kill -KILL $PPID; sleep 600""");
+        ProcessHandle worker = awaitWorker();
+
+        guard.waitFor();
+
+        await().atMost(PATIENCE).until(() -> !ProcessFiles.isRunning(worker));
+    }
+
+    /** Only its parent leads to the first worker, and only its limit for file locks to the others. */
     @ParameterizedTest
-    @ValueSource(strings = {"env -i /bin/sh -c 'sleep 600 & echo $! >pid; : >up; wait' & wait",
+    @ValueSource(strings = {
+        "env -i /bin/bash -c 'ulimit -x unlimited; sleep 600 & echo $! >pid; : >up; wait' & wait",
+        "env -i /bin/sh -c 'sleep 600 & echo $! >pid'; : >up; sleep 600",
         "(setsid " + GuardedChildTest.TITLED + " &); sleep 600"})
     void aWorkerWithoutTheVariableDoesNotOutliveAKilledGuard(String script) throws Exception {
         Process guard = start(Guard.class, "sh", "-c", script);

@@ -165,7 +165,8 @@ final class LocalClusterTest {
         Run shared = run("lock", "run", "together", "--shared", "--", "true");
         assertThat(shared.status()).as(shared.err()).isZero();
         assertThat(run("lock", "run", "permits", "--permits", "2", "--", "true").status()).isZero();
-        assertThat(run("lock", "run", "permits", "--permits", "2", "--shared", "--", "true").status()).isEqualTo(64);
+        assertThat(run("lock", "run", "permits", "--permits", "2", "--shared", "--", "true").status())
+                .isEqualTo(64);
     }
 
     @Test

@@ -57,8 +57,8 @@ final class LocalRightsTest {
             assertDenied(kv(member, "get", "config/color"),
                     "the call has no token", "SYNOD_TOKEN_FILE",
                     data.resolve("access/containers").toString());
-            Run locked = Run.of("lock", "run", "jobs/a", "--endpoint", member.endpoint(), "--token-file", web, "--",
-                    "true");
+            Run locked = Run.of("lock", "run", "jobs/a", "--endpoint", member.endpoint(), "--token-file", web,
+                    "--", "true");
             assertDenied(locked, "the client container:web may not hold default/jobs/a");
 
             String synodctl = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),

@@ -100,9 +100,9 @@ final class ElectAgainTest {
         String endpoint = endpoint();
         LinkProxy proxy = new LinkProxy(Integer.parseInt(endpoint.substring(endpoint.lastIndexOf(':') + 1)));
         Path processes = folder.resolve("processes");
-        CompletableFuture<Run> run = started(() -> Run.of("election", "run", "gone", "--id", "a", "--again", "--ttl",
-                "6s", "--timeout", "20s", "--endpoint", "127.0.0.1:" + proxy.port(), "--", "sh", "-c",
-                "echo $$ >> " + processes + "; exec sleep 600"));
+        CompletableFuture<Run> run = started(() -> Run.of("election", "run", "gone", "--id", "a", "--again",
+                "--ttl", "6s", "--timeout", "20s", "--endpoint", "127.0.0.1:" + proxy.port(), "--", "sh",
+                "-c", "echo $$ >> " + processes + "; exec sleep 600"));
         await().atMost(Duration.ofSeconds(60)).until(() -> !numbersIn(processes).isEmpty());
         proxy.drop(LinkProxy.Ends.NONE);
         await().atMost(Duration.ofSeconds(60)).until(

@@ -371,11 +371,11 @@ final class GroupCommandsTest {
     @Test
     void aTeamUsesOnlyTheGroupsWithItsPrefix() {
         try (TestCluster cluster = TestCluster.start(1, List.of("container:a read,write,hold default/a/"))) {
-            String team = " --endpoint %s --token-file %s".formatted(cluster.member(0).endpoint(),
+            String team = "group --endpoint %s --token-file %s ".formatted(cluster.member(0).endpoint(),
                     cluster.tokenFile("container:a"));
             for (String line : List.of("run TEAM/x -- true", "list TEAM/", "show TEAM/x")) {
-                Run own = Run.of((Object[]) (team.strip() + " group " + line.replace("TEAM", "a")).split(" ", -1));
-                Run other = Run.of((Object[]) (team.strip() + " group " + line.replace("TEAM", "b")).split(" ", -1));
+                Run own = Run.of((Object[]) (team + line.replace("TEAM", "a")).split(" ", -1));
+                Run other = Run.of((Object[]) (team + line.replace("TEAM", "b")).split(" ", -1));
 
                 assertThat(own.status()).as("%s: %s", line, own.err())
                         .isEqualTo(line.contains("show") ? 1 : 0);
@@ -385,7 +385,8 @@ final class GroupCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a --shards 0 -- true, 1 to 1024", "a --shards 1025 -- true, 1025", "a:b --shards 1 -- true, a:b",
+    @CsvSource({"a --shards 0 -- true, 1 to 1024", "a --shards 1025 -- true, 1025",
+        "a:b --shards 1 -- true, a:b",
         "a --max-shards 1 -- true, no effect", "a --shards 2 --max-shards 0 -- true, 1 to 1024",
         "a --shards 2, no command", "a --shards 2 -- no-such-program, not an executable file",
         "a --value LONG -- true, 512", "a --shards 2 --max-shards 1025 -- true, 1 to 1024"})

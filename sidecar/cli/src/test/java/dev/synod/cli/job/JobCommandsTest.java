@@ -12,6 +12,7 @@ import dev.synod.node.testing.LoopbackMember;
 import dev.synod.testkit.TestCluster;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -155,15 +157,56 @@ final class JobCommandsTest {
     }
 
     @Test
-    void onceExitsWithTheStatusOfTheCommandAndThenFindsNothingDue() throws IOException {
+    void onceExitsWithTheStatusOfTheCommandAndThenReportsItsFailure() throws IOException {
         Run first = once("once", "--attempts 3", "note $$; exit 7");
         Run second = once("once", "--attempts 3", "note $$; exit 7");
 
         assertThat(first.status()).as(first.err()).isEqualTo(7);
         assertThat(first.err()).contains("has failed with the exit status 7");
-        assertThat(second.status()).isZero();
-        assertThat(second.err()).contains("no run of the job once is due");
+        assertThat(second.status()).isEqualTo(1);
+        assertThat(second.err()).contains("has not succeeded", "exit status 7");
         assertThat(starts("once")).hasSize(1);
+    }
+
+    /** Starts a run with --once, and returns when it has printed {@code notice}. */
+    private Future<Run> onceUntil(String notice, String job, String options, String script) {
+        StringWriter err = new StringWriter();
+        Future<Run> run = threads.submit(() -> Run.reportingTo(err,
+                script(socket("agent"), job, RARELY, "--once " + options, script).toArray()));
+        await().atMost(PATIENCE).until(() -> err.toString().contains(notice));
+        return run;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"succeeds, 1, 0", "fails, 1, 1", "breaks, 1, 76", "repeats, 2, 8"})
+    void onceWaitsForTheRunOfAnotherClientAndReportsItsOutcome(String how, int attempts, int status)
+            throws Exception {
+        String job = "other-" + how;
+        Path end = folder.resolve(job + ".end");
+        Future<Run> first = threads.submit(() -> once(job, "--attempts " + attempts,
+                "note $$; until [ -e %s ]; do sleep 0.1; done; [ %s = succeeds ]".formatted(end, how)));
+        awaitStarts(job, 1);
+        Future<Run> second = onceUntil("waiting for the run", job, "--attempts " + attempts, "exit 8");
+
+        if (how.equals("succeeds") || how.equals("fails")) {
+            Files.createFile(end);
+        } else {
+            assertThat(ask("lock break %s --reason test".formatted(job)).status()).isZero();
+        }
+
+        assertThat(second.get().status()).as(second.get().err()).isEqualTo(status);
+        assertThat(first.get().status() == 0).isEqualTo(status == 0);
+    }
+
+    @Test
+    void onceSucceedsWithoutARunWhileTheJobIsPaused() {
+        List<String> line = line(socket("agent"), "paused", OFTEN, "--once --catch-up 1h", "true");
+        assertThat(run(line).status()).isZero();
+        assertThat(ask("job pause paused").status()).isZero();
+
+        Run paused = run(line(socket("agent"), "paused", OFTEN, "--once --catch-up 1h", "false"));
+
+        assertThat(paused.status()).as(paused.err()).isZero();
     }
 
     @Test
@@ -264,9 +307,7 @@ final class JobCommandsTest {
 
             proxy.drop(LinkProxy.Ends.NONE);
 
-            Run next = await().atMost(PATIENCE).until(
-                    () -> once("cut", "--attempts 2", "kill -0 " + start.process + " 2>&- && exit 9; exit 8"),
-                    ended -> ended.status() != 0);
+            Run next = once("cut", "--attempts 2", "kill -0 " + start.process + " 2>&- && exit 9; exit 8");
             assertThat(next.status()).as(next.err()).isEqualTo(8);
             proxy.heal();
             assertThat(first.get().status()).isEqualTo(76);
@@ -339,13 +380,16 @@ final class JobCommandsTest {
         assertThat(replica.cancel(true)).isTrue();
     }
 
-    @Test
-    void afterTermARunFinishesAndNoOtherOneStarts() throws Exception {
-        Path end = folder.resolve("finish.end");
-        Process replica = Run.inOwnProcess(script(socket("agent"), "finish", OFTEN, "--finish-within 5m",
-                "note $$; until [ -e %s ]; do sleep 0.1; done".formatted(end)));
+    @ParameterizedTest
+    @CsvSource({"finish-option, --finish-within 5m, 0", "finish-variable, --attempts 1, 300"})
+    void afterTermARunFinishesAndNoOtherOneStarts(String job, String options, String seconds)
+            throws Exception {
+        Path end = folder.resolve(job + ".end");
+        Process replica = Run.inOwnProcess(script(socket("agent"), job, OFTEN, options,
+                "note $$; until [ -e %s ]; do sleep 0.1; done".formatted(end)),
+                Map.of("SYNOD_FINISH_SECONDS", seconds));
         try {
-            Start start = awaitStarts("finish", 1).getFirst();
+            Start start = awaitStarts(job, 1).getFirst();
 
             replica.destroy();
             Path tasks = Path.of("/proc", Long.toString(replica.pid()), "task");
@@ -353,8 +397,8 @@ final class JobCommandsTest {
             Files.createFile(end);
 
             assertThat(replica.waitFor()).isEqualTo(143);
-            assertThat(starts("finish")).hasSize(1);
-            assertThat(ask("job show finish").out())
+            assertThat(starts(job)).hasSize(1);
+            assertThat(ask("job show " + job).out())
                     .containsPattern("(?m)^" + start.planned + " +succeeded ");
         } finally {
             replica.destroyForcibly();
@@ -386,11 +430,12 @@ final class JobCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"143, lost", "0, succeeded"})
-    void termEndsTheCommandAndRecordsItsOutcome(int status, String outcome) throws Exception {
-        String job = "term-" + status;
-        Process replica = Run.inOwnProcess(script(socket("agent"), job, OFTEN, "--ttl 1m",
-                "trap 'exit %s' TERM; sleep 600 & note $!; wait".formatted(status)));
+    @CsvSource({"term-error, exit 143, lost", "term-early, exit 0, lost",
+        "term-finished, touch $SYNOD_FINISHED_FILE; exit 0, succeeded",
+        "term-finished-error, touch $SYNOD_FINISHED_FILE; exit 3, lost"})
+    void termEndsTheCommandAndRecordsItsOutcome(String job, String trap, String outcome) throws Exception {
+        Process replica = Run.inOwnProcess(script(socket("agent"), job, OFTEN, "--ttl 1m --finish-within 0s",
+                "trap '%s' TERM; sleep 600 & note $!; wait".formatted(trap)));
         try {
             Start start = awaitStarts(job, 1).getFirst();
 
@@ -401,6 +446,26 @@ final class JobCommandsTest {
             assertThat(starts(job)).hasSize(1);
             await().atMost(PATIENCE).untilAsserted(() -> assertThat(ask("job show " + job).out())
                     .containsPattern("(?m)^%s +%s ".formatted(start.planned, outcome)));
+        } finally {
+            replica.destroyForcibly();
+        }
+    }
+
+    /** Like systemd, which does not leave the time to finish to the command. */
+    @Test
+    void aRunIsLostIfASupervisorSignalsAllProcesses() throws Exception {
+        Process replica = Run.inOwnProcess(script(socket("agent"), "all", OFTEN, "--finish-within 5m",
+                "trap 'exit 0' TERM; sleep 600 & note $!; wait"));
+        try {
+            Start start = awaitStarts("all", 1).getFirst();
+            List<ProcessHandle> all = replica.descendants().toList();
+
+            replica.destroy();
+            all.forEach(ProcessHandle::destroy);
+
+            assertThat(replica.waitFor()).isEqualTo(143);
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(ask("job show all").out())
+                    .containsPattern("(?m)^%s +lost ".formatted(start.planned)));
         } finally {
             replica.destroyForcibly();
         }

@@ -87,6 +87,17 @@ final class LockRunTest {
         assertThat(next.get(60, TimeUnit.SECONDS).status()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lock", "election", "group"})
+    void anAllowedDaemonOutlivesItsCommand(String kind) throws Exception {
+        Path pid = folder.resolve(kind + ".pid");
+        Run run = run(kind + " run daemon --allow-daemons --", "sh", "-c", "sleep 600 & echo $! >" + pid);
+
+        assertThat(run.status()).as(run.err()).isZero();
+        ProcessHandle daemon = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+        assertThat(daemon.destroyForcibly()).isTrue();
+    }
+
     @Test
     void aCommandRunsUnderSeveralLocksUntilOneIsLost() throws Exception {
         Path held = folder.resolve("both");

@@ -43,7 +43,8 @@ final class HostileTextTest {
 
     /** Commands that print the answers of a server. */
     static final List<String> ASKING = List.of("lock list", "lock show a",
-            "lock watch a --count 5 --allow-gaps", "election list", "election show a", "election watch a --count 5 --allow-gaps",
+            "lock watch a --count 5 --allow-gaps", "election list", "election show a",
+            "election watch a --count 5 --allow-gaps",
             "election transfer a --to b", "election resign a", "lock break a --reason b",
             "kv get a --prefix", "kv get a --keys-only", "kv put a b", "kv delete a",
             "kv txn --get a",
@@ -130,7 +131,8 @@ final class HostileTextTest {
         Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .build().start();
         try {
-            for (String line : List.of("list E", "show a E", "run a E -- true", "run a --shards 2 E -- true")) {
+            for (String line : List.of("list E", "show a E", "run a E -- true",
+                    "run a --shards 2 E -- true")) {
                 Run run = Run.of((Object[]) ("group " + line)
                         .replace("E", "--endpoint=127.0.0.1:" + old.getPort()).split(" ", -1));
                 assertThat(run.status()).as(line).isEqualTo(69);

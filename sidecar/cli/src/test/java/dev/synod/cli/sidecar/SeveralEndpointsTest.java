@@ -80,9 +80,8 @@ final class SeveralEndpointsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"kv get a", "kv put c d", "lock list", "session list", "election watch a --count 1",
-        "whoami",
-        "can read a", "wait --for ready", "wait --for leader"})
+    @ValueSource(strings = {"kv get a", "kv put c d", "lock list", "session list",
+        "election watch a --count 1", "whoami", "can read a", "wait --for ready", "wait --for leader"})
     void aCommandUsesTheFirstReadyEndpoint(String line) throws IOException {
         Run run =
                 run(line, nobody(), serving(health(ServingStatus.NOT_SERVING).getHealthService()), member());
