@@ -2,6 +2,7 @@ package dev.synod.shedlock;
 
 import dev.synod.client.CoordinationException;
 import dev.synod.client.LockHandle;
+import dev.synod.client.LockLostException;
 import dev.synod.client.Loss;
 import dev.synod.client.Values;
 import dev.synod.coordination.v1.ErrorReason;
@@ -15,15 +16,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a job, from the grant of its lock to the release. Any thread may use an instance. */
+/**
+ * One run of a job, from the grant of its lock to the release. The lock lasts until the work has ended, also
+ * after a signal. The signal interrupts a job that a {@link LockingTaskExecutor} runs. Any thread may use an
+ * instance.
+ */
 public final class JobRun {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLockProvider.class);
-    private static final int NESTED_MAX = 16;
     private static final int RELEASE_SECONDS_MAX = 5;
 
     /** The runs that each thread has started, innermost first. Any thread may end a run. */
@@ -39,6 +44,8 @@ public final class JobRun {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     /** The timer of the current term. */
     private volatile CompletableFuture<Boolean> timer = new CompletableFuture<>();
+    private final Interruption interruption = new Interruption();
+    private volatile boolean finished;
 
     private JobRun(LockHandle handle, Values values, boolean limited) {
         this.handle = handle;
@@ -49,7 +56,7 @@ public final class JobRun {
     /**
      * Starts a run, or releases the lock if the job has run elsewhere since {@code next} was read.
      *
-     * @param limited whether the lock is released after {@code lockAtMostFor}
+     * @param limited whether the job gets its signal after {@code lockAtMostFor}
      */
     static Optional<SimpleLock> start(
             LockHandle handle, NextRun next, LockConfiguration job, boolean limited) {
@@ -79,9 +86,30 @@ public final class JobRun {
         return handle;
     }
 
+    /** Returns the values of the client, whose writes succeed only while this run has its lock. */
+    public Values values() {
+        return values.whileHeld(handle);
+    }
+
+    /** Declares that the work is complete, so that the run does not count as lost after a signal. */
+    public void markFinished() {
+        finished = true;
+    }
+
     /**
-     * Keeps the lock after the job has returned, until {@code work} is completed. {@code lockAtMostFor} still
-     * applies. If the work fails, the listeners of {@link LockHandle#onLost} are called before the release.
+     * Checks that work which has returned normally was complete. Call it before the lock is released.
+     *
+     * @throws LockLostException if the run has had its signal, and {@link #markFinished} was not called
+     */
+    public void ensureComplete() {
+        if (!finished) {
+            handle.ensureHeld();
+        }
+    }
+
+    /**
+     * Keeps the lock after the job has returned, until {@code work} is completed. If the work fails, the
+     * listeners of {@link LockHandle#onLost} are called before the release.
      *
      * @throws IllegalStateException if this run has ended
      */
@@ -92,7 +120,7 @@ public final class JobRun {
         }
         work.whenComplete((result, failure) -> {
             if (failure != null) {
-                handle.revoke("its job failed or was cancelled");
+                handle.signal("its job failed or was cancelled");
             }
             if (endPart()) { // without blocking, because this may be the thread of an event loop
                 handle.closeAsync().orTimeout(RELEASE_SECONDS_MAX, TimeUnit.SECONDS)
@@ -119,14 +147,12 @@ public final class JobRun {
     }
 
     private SimpleLock begin(LockConfiguration job) {
-        if (started.size() >= NESTED_MAX) { // a program may never unlock, and rely on lockAtMostFor
-            started.removeIf(run -> !run.handle.isHeld());
-        }
         started.addFirst(this);
         handle.asBlock().onLost(loss -> {
             if (loss.kind() != Loss.Kind.RELEASED) {
                 LOG.warn("the job {} has lost its lock, and must stop: {}", job.getName(), loss.text());
             }
+            interruption.send();
         });
         return new Term(job);
     }
@@ -151,11 +177,9 @@ public final class JobRun {
                         .thenAccept(late -> {
                             if (late) {
                                 LOG.warn("""
-                                        the job {} still runs after its lockAtMostFor of {}, so its lock is \
-                                        released; raise that limit, or use holdUntilDone""",
-                                        job.getName(), limit);
-                                handle.revoke("the lockAtMostFor of its job has passed");
-                                handle.closeAsync();
+                                        the job {} still runs after its lockAtMostFor of {}, so it must \
+                                        stop; it keeps its lock until it has ended""", job.getName(), limit);
+                                handle.signal("the lockAtMostFor of its job has passed");
                             }
                         });
             }
@@ -166,6 +190,9 @@ public final class JobRun {
             checkNotEnded();
             hasEnded = true;
             started.remove(JobRun.this);
+            if (interruption.end() && started.stream().allMatch(outer -> outer.handle.isHeld())) {
+                Thread.interrupted(); // the interrupt was meant only for this job
+            }
             if (endPart()) {
                 handle.close();
                 ended.complete(null);
@@ -184,7 +211,7 @@ public final class JobRun {
                 return Optional.of(new Term(extended));
             }
             // The job still runs. So the run stays current and keeps its claim, but its ensureHeld fails.
-            handle.revoke("its job could not extend it");
+            handle.signal("its job could not extend it");
             return Optional.empty();
         }
 

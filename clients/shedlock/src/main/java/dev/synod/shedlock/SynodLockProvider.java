@@ -16,8 +16,9 @@ import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * Guards each job with the lock {@code shedlock/NAME}, so a process that dies frees its jobs without waiting
- * for {@code lockAtMostFor}. The end of {@code lockAtLeastFor} is stored under the key of the same name
- * before the job starts, and so also holds after a crash. Names are {@linkplain Names#escape escaped}.
+ * for {@code lockAtMostFor}. A job that still runs after that time gets its signal, and keeps its lock until
+ * it has ended. The end of {@code lockAtLeastFor} is stored under the key of the same name before the job
+ * starts, and so also holds after a crash. Names are {@linkplain Names#escape escaped}.
  *
  * <p>If the session of the client has expired, the next job {@linkplain Coordination#renew renews} it. All
  * methods may be called on any thread.
@@ -28,7 +29,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
     private final Coordination coordination;
     private final boolean limited;
 
-    /** Creates a provider that releases a lock after {@code lockAtMostFor}. It never closes the client. */
+    /** Creates a provider that signals a job after {@code lockAtMostFor}. It never closes the client. */
     public SynodLockProvider(Coordination coordination) {
         this(coordination, true);
     }
@@ -39,8 +40,8 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
     }
 
     /**
-     * Returns a provider that ignores {@code lockAtMostFor}. A slow job then never overlaps with its next
-     * run, but a job that hangs is not run again until its process ends.
+     * Returns a provider that ignores {@code lockAtMostFor}, so that a slow job gets no signal. With either
+     * provider, a job keeps its lock until it has ended.
      */
     public SynodLockProvider holdUntilDone() {
         return new SynodLockProvider(coordination, false);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.client.Coordination;
+import dev.synod.client.LockHandle;
 import dev.synod.testkit.SynodTest;
 import dev.synod.testkit.TestCluster;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +21,10 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.ResourceLockTarget;
 
-/** The tests that ShedLock publishes for providers, unchanged. Some allow two seconds for a few calls. */
+/**
+ * The tests that ShedLock publishes for providers. Some allow two seconds for a few calls. Two expect that
+ * {@code lockAtMostFor} frees the lock of a job that still runs, and are replaced by the opposite.
+ */
 @Tag("whole")
 @SynodTest
 @ResourceLock(value = "processor", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
@@ -36,7 +41,7 @@ final class PublishedTest extends AbstractExtensibleLockProviderIntegrationTest 
 
     @AfterEach
     void close() {
-        client.close();
+        client.forceClose();
     }
 
     @Override
@@ -53,10 +58,39 @@ final class PublishedTest extends AbstractExtensibleLockProviderIntegrationTest 
         super.fuzzTestShouldPass();
     }
 
-    /** Waits, because one test sleeps only 50 ms longer than lockAtMostFor, and a release is a write. */
+    @Test
+    @Override
+    public void shouldTimeout() {
+        assertLockedUntilUnlock(overdueJob());
+    }
+
+    @Test
+    @Override
+    public void shouldNotBeAbleToExtendExpiredLock() {
+        SimpleLock lock = overdueJob();
+
+        assertThat(lock.extend(Duration.ofSeconds(10), Duration.ZERO)).isEmpty();
+
+        assertLockedUntilUnlock(lock);
+    }
+
+    private SimpleLock overdueJob() {
+        SimpleLock lock = getLockProvider().lock(lockConfig(LOCK_NAME1, Duration.ofMillis(2), Duration.ZERO))
+                .orElseThrow();
+        LockHandle handle = SynodLockProvider.currentLock();
+        await().atMost(Duration.ofMinutes(1)).until(() -> !handle.isHeld());
+        return lock;
+    }
+
+    private void assertLockedUntilUnlock(SimpleLock lock) {
+        assertThat(getLockProvider().lock(lockConfig(LOCK_NAME1))).isEmpty();
+        lock.unlock();
+        assertUnlocked(LOCK_NAME1);
+    }
+
     @Override
     protected void assertUnlocked(String job) {
-        await().atMost(Duration.ofMinutes(1)).until(() -> !isLocked(job));
+        assertThat(isLocked(job)).isFalse();
     }
 
     @Override

@@ -16,6 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
@@ -43,8 +46,8 @@ final class SynodLockProviderTest {
 
     @AfterEach
     void close() {
-        a.close();
-        b.close();
+        a.forceClose();
+        b.forceClose();
     }
 
     private static LockConfiguration job(String name, Duration atMost, Duration atLeast) {
@@ -77,26 +80,59 @@ final class SynodLockProviderTest {
     @Test
     void holdUntilDoneIgnoresLockAtMostFor() {
         SimpleLock slow = first.holdUntilDone().lock(job("slow", Duration.ofMillis(1), ZERO)).orElseThrow();
+        LockHandle ofSlow = SynodLockProvider.currentLock();
         SimpleLock limited = first.lock(job("limited", Duration.ofMillis(2), ZERO)).orElseThrow();
+        LockHandle ofLimited = SynodLockProvider.currentLock();
 
-        await().atMost(PATIENCE).until(() -> b.lock("shedlock/limited").view().holders().isEmpty());
+        await().atMost(PATIENCE).until(() -> !ofLimited.isHeld());
 
-        assertThat(second.lock(job("slow", HOUR, ZERO))).isEmpty();
+        assertThat(ofSlow.isHeld()).isTrue();
         limited.unlock();
         slow.unlock();
     }
 
     @Test
-    void aJobGetsItsSignalBeforeLockAtMostForReleasesItsLock() throws Exception {
-        SimpleLock lock = first.lock(job("job", HOUR, ZERO)).orElseThrow();
+    void lockAtMostForInterruptsAJobWhichKeepsItsLockUntilItEnds() {
+        Runnable slow = () -> {
+            awaitInterrupt();
+            Thread.interrupted();
+            assertThat(second.lock(job("job", HOUR, ZERO))).isEmpty();
+        };
+
+        new DefaultLockingTaskExecutor(first).executeWithLock(slow, job("job", Duration.ofMillis(1), ZERO));
+
+        second.lock(job("job", HOUR, ZERO)).orElseThrow().unlock();
+    }
+
+    @Test
+    void aLossInterruptsAJobButNotTheNextWorkOfItsThread() {
+        Runnable work = () -> {
+            var unused = CompletableFuture.runAsync(() -> b.lock("shedlock/job").breakLock("test"));
+            awaitInterrupt();
+        };
+
+        new DefaultLockingTaskExecutor(first).executeWithLock(work, job("job", HOUR, ZERO));
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    /** Leaves the thread interrupted. */
+    private static void awaitInterrupt() {
+        assertThatThrownBy(() -> new CountDownLatch(1).await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isInstanceOf(InterruptedException.class);
+        Thread.currentThread().interrupt();
+    }
+
+    @Test
+    void aProgramThatCallsTheProviderItselfGetsASignalButNoInterrupt() {
+        SimpleLock lock = first.lock(job("job", Duration.ofMillis(1), ZERO)).orElseThrow();
         CompletableFuture<Loss> signal = new CompletableFuture<>();
         SynodLockProvider.currentLock().onLost(signal::complete);
 
-        SimpleLock brief = lock.extend(Duration.ofMillis(1), ZERO).orElseThrow();
+        assertThat(signal).succeedsWithin(PATIENCE);
 
-        b.lock("shedlock/job").acquire(PATIENCE).close();
-        assertThat(signal).isDone();
-        brief.unlock();
+        assertThat(Thread.interrupted()).isFalse();
+        lock.unlock();
     }
 
     @Test
