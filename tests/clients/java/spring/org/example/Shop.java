@@ -50,7 +50,7 @@ class Shop {
         @Autowired Store store;
 
         @Scheduled(cron = "0 0 3 * * *")
-        @SchedulerLock(name = "report", lockAtLeastFor = "1m")
+        @SchedulerLock(name = "report")
         public void report() {
             store.save("report", SynodLockProvider.currentToken());
         }

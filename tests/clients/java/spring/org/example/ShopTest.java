@@ -18,8 +18,7 @@ class ShopTest {
 
     @Test
     void anOrderThatIsLockedElsewhereIsBusy(TestSidecar sidecar) throws Exception {
-        try (Coordination other = sidecar.connect()) {
-            other.lock("orders/42").acquire();
+        try (Coordination other = sidecar.connect(); var held = other.lock("orders/42").acquire()) {
             assertFalse(locks.obtain("orders/42").tryLock());
         }
     }

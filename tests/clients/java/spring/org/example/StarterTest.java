@@ -4,6 +4,8 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.synod.client.Coordination;
+import dev.synod.client.KeyRange;
 import dev.synod.junit.WithSidecar;
 import dev.synod.spring.SynodLeaders;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -12,6 +14,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
+import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
 /** Runs the examples, and looks at health and metrics, with the same jars under Spring Boot 3.5 and 4. */
 @SpringBootTest
@@ -31,8 +34,11 @@ class StarterTest {
         expect("import with token");
         assertEquals(1, meters.get("synod.leader").tag("role", "importer").gauge().value());
 
-        application.getBean(Shop.Reports.class).report();
-        application.getBean(Shop.Reports.class).report();
+        var tick = new ScheduledMethodRunnable(application.getBean(Shop.Reports.class), "report");
+        try (var elsewhere = application.getBean(Coordination.class).lock("shedlock/report").acquire()) {
+            tick.run();
+        }
+        tick.run();
         application.getBean(Shop.Orders.class).ship("order:42");
         application.getBean(SynodLeaders.class).stop();
 
@@ -43,6 +49,8 @@ class StarterTest {
                 meters.get("synod.lock.wait").tags("source", "shedlock", "outcome", "busy").timer().count());
         assertEquals(1, meters.get("synod.lock.hold").tag("source", "shedlock").timer().count());
         assertEquals(1, meters.get("synod.lock.hold").tag("source", "registry").timer().count());
+        assertEquals(1, application.getBean(Coordination.class).values()
+                .list(KeyRange.prefix("shedlock/report/tick-")).values().size());
         assertEquals(1, meters.get("synod.session.guaranteed").gauge().value());
     }
 

@@ -27,7 +27,7 @@ public class Ticks {
     }
 
     @Scheduled(cron = "* * * * * *")
-    @SchedulerLock(name = "tick", lockAtLeastFor = "900ms")
+    @SchedulerLock(name = "tick")
     public void tick() throws IOException {
         String line = tick + " " + ProcessHandle.current().pid() + " " + SynodLockProvider.currentToken();
         Files.writeString(Path.of(System.getenv("TICKS_FILE")), line + "\n", CREATE, APPEND);

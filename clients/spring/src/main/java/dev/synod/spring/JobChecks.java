@@ -2,14 +2,15 @@ package dev.synod.spring;
 
 import dev.synod.client.Coordination;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -24,7 +25,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
 import org.springframework.util.ClassUtils;
 
-/** Fails the start, or warns, if a method with {@code @SchedulerLock} would run unlocked or never. */
+/** Fails the start if a method with {@code @SchedulerLock} cannot keep its lock while it works. */
 final class JobChecks implements BeanPostProcessor, SmartInitializingSingleton {
     private static final Logger LOG = LoggerFactory.getLogger(JobChecks.class);
 
@@ -79,43 +80,56 @@ final class JobChecks implements BeanPostProcessor, SmartInitializingSingleton {
             throw unlocked(job, "Spring cannot intercept a %s method".formatted(Modifier.toString(obstacles)),
                     "Make the method public, and neither static nor final. In Kotlin, make it open.");
         }
-        if (!job.isLockedBySynod(beans)) {
-            checkForOtherProvider(job, lock);
-        } else if (job.isReactive()) {
-            if (!methodsAreIntercepted) {
-                throw unlocked(job, "it is reactive, and ShedLock does not intercept methods",
-                        "Remove interceptMode from @EnableSchedulerLock.");
-            }
-            require(job, "reactor.core.publisher.Flux", "io.projectreactor:reactor-core");
-            if (job.isSuspending()) {
-                require(job, "kotlinx.coroutines.reactor.MonoKt",
-                        "org.jetbrains.kotlinx:kotlinx-coroutines-reactor");
-            }
+        if (job.isLockedBySynod(beans) || isBuiltOnClient(job.provider(beans))) {
+            checkForSynod(job, methodsAreIntercepted);
+        } else if (lock.lockAtMostFor().isBlank() && hasBean(SynodAutoConfiguration.Jobs.Annotations.class)) {
+            throw new StartFailure("""
+                    The job %s has no lockAtMostFor, and its LockProvider is not that of Synod. So the job \
+                    would never run again after its process has died.""".formatted(job),
+                    "Set lockAtMostFor in @SchedulerLock, or defaultLockAtMostFor in @EnableSchedulerLock.");
+        }
+        if (job.isReactive()) {
+            checkReactive(job);
         }
     }
 
-    private void checkForOtherProvider(JobMethod job, SchedulerLock lock) {
-        if (lock.lockAtMostFor().isBlank() && hasBean(SynodAutoConfiguration.Jobs.Annotations.class)) {
-            String risk = """
-                    The job %s has no lockAtMostFor. Unless its LockProvider wraps that of Synod, the job \
-                    never runs again after its process has died.""".formatted(job);
-            if (!someProviderUsesSynod()) {
-                throw new StartFailure(risk, """
-                        Set lockAtMostFor in @SchedulerLock, or defaultLockAtMostFor in \
-                        @EnableSchedulerLock.""");
-            }
-            LOG.warn(risk);
+    private static void checkForSynod(JobMethod job, boolean methodsAreIntercepted) {
+        if (!methodsAreIntercepted) {
+            throw unlocked(job, "ShedLock does not intercept methods, so it cannot follow their work",
+                    "Remove interceptMode from @EnableSchedulerLock.");
         }
-        if (job.isReactive()) {
-            LOG.warn("the reactive job {} runs unlocked; it needs the unwrapped LockProvider of Synod", job);
+        if (job.returnsSpecialFuture()) {
+            throw unlocked(job, "a cancelled %s does not report the end of its work"
+                    .formatted(job.method().getReturnType().getSimpleName()),
+                    "Declare its result as Future, CompletionStage or CompletableFuture.");
+        }
+    }
+
+    private void checkReactive(JobMethod job) {
+        if (!job.isLockedBySynod(beans)) {
+            throw unlocked(job, "it is reactive, and its LockProvider is a wrapper or is not that of Synod",
+                    """
+                            Choose an unwrapped provider of Synod with @LockProviderToUse, or let the method \
+                            block until its work has ended.""");
+        }
+        require(job, "reactor.core.publisher.Flux", "io.projectreactor:reactor-core");
+        if (job.isSuspending()) {
+            require(job, "kotlinx.coroutines.reactor.MonoKt",
+                    "org.jetbrains.kotlinx:kotlinx-coroutines-reactor");
         }
     }
 
     /** A wrapper cannot be recognized by its type, but its bean depends on the client. */
-    private boolean someProviderUsesSynod() {
-        List<String> providers = List.of(beans.getBeanNamesForType(LockProvider.class));
-        return Stream.of(beans.getBeanNamesForType(Coordination.class))
-                .flatMap(client -> Stream.of(beans.getDependentBeans(client))).anyMatch(providers::contains);
+    private boolean isBuiltOnClient(@Nullable LockProvider provider) {
+        List<String> names = new ArrayList<>(List.of(beans.getBeanNamesForType(Coordination.class)));
+        for (int i = 0; i < names.size(); i++) {
+            for (String dependent : beans.getDependentBeans(names.get(i))) {
+                if (!names.contains(dependent)) {
+                    names.add(dependent);
+                }
+            }
+        }
+        return provider != null && names.stream().anyMatch(name -> beans.getSingleton(name) == provider);
     }
 
     private boolean hasBean(Class<?> type) {

@@ -28,7 +28,8 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  *   <li>In the phase of Spring's schedulers, before any bean is destroyed, Spring waits for the work, at most
  *   for {@code spring.lifecycle.timeout-per-shutdown-phase}.
  *   <li>The executors are destroyed, and may wait for their tasks.
- *   <li>The client is closed. It signals the remaining work, and waits for it at most one TTL.
+ *   <li>The client is closed. It signals the remaining work, and waits for it at most one TTL. Work that
+ *   continues keeps its lock.
  * </ol>
  */
 final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
@@ -53,6 +54,10 @@ final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClo
             open.remove(work);
             work.ended.complete(null);
         };
+    }
+
+    boolean isClosing() {
+        return closer != null;
     }
 
     /** The closing thread itself may still run a job, for example in a destroy method. */

@@ -85,7 +85,7 @@ final class Monitoring {
                         () -> isGuaranteed(client.session().state()) ? 1 : 0)
                         .description("1 while the session is guaranteed").register(registry);
                 leaders.ifAvailable(all -> all.roles().forEach(role -> Gauge
-                        .builder("synod.leader", () -> all.leadership(role).isPresent() ? 1 : 0)
+                        .builder("synod.leader", () -> all.leads(role) ? 1 : 0)
                         .description("1 while this application leads the role").tag("role", role)
                         .register(registry)));
             };

@@ -1,15 +1,22 @@
 package dev.synod.spring;
 
 import dev.synod.client.LockHandle;
+import dev.synod.client.LockLostException;
 import dev.synod.shedlock.JobRun;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
+import net.javacrumbs.shedlock.core.ClockProvider;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.KotlinDetector;
@@ -17,26 +24,39 @@ import org.springframework.core.MethodParameter;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import reactor.core.Exceptions;
+import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.FluxSink;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
  * A job that returns a publisher. Spring calls such a method once, and subscribes at each tick. So each
- * subscription takes the lock, calls the method, and holds the lock until the publisher ends. A loss cancels
- * it. Spring presents a suspend function of Kotlin to interceptors as a publisher, too.
+ * subscription takes the lock, calls the method, and holds the lock until the publisher ends. Spring presents
+ * a suspend function of Kotlin to interceptors as a publisher, too.
+ *
+ * <p>A cancelled publisher never reports its end, although a step that blocks may continue for any time. So
+ * the publisher is cancelled only if the lock cannot be kept. Any other signal reaches only the handle.
  */
 final class ReactiveJob {
-    /** A publisher does not report when it has stopped after a cancellation, so it gets this time. */
+    /** The time that a cancelled publisher gets, in case its session recovers and still has the lock. */
     private static final int STOP_SECONDS = 1;
+    /** Less than the margin by which the client shortens each guarantee. */
+    private static final Duration POLL = Duration.ofMillis(40);
 
     private final MethodInterceptor shedLock;
     private final ProxyMethodInvocation invocation;
+    private final BiPredicate<JobRun, Instant> starts;
+    private final LockedWork lockedWork;
     private final ReactiveAdapter adapter;
 
-    ReactiveJob(MethodInterceptor shedLock, ProxyMethodInvocation invocation) {
+    /** @param starts whether a run starts that has asked for its lock at the given time */
+    ReactiveJob(MethodInterceptor shedLock, ProxyMethodInvocation invocation,
+            BiPredicate<JobRun, Instant> starts, LockedWork lockedWork) {
         this.shedLock = shedLock;
         this.invocation = invocation;
+        this.starts = starts;
+        this.lockedWork = lockedWork;
         Class<?> type = new MethodParameter(invocation.getMethod(), -1).getParameterType();
         if (KotlinDetector.isSuspendingFunction(invocation.getMethod())) {
             type = type.getName().equals("kotlinx.coroutines.flow.Flow") ? Flux.class : Mono.class;
@@ -56,16 +76,13 @@ final class ReactiveJob {
     private void run(Subscriber<? super Object> subscriber) {
         AtomicBoolean subscribed = new AtomicBoolean();
         Flux<Object> otherwise = Flux.empty();
+        Instant asked = ClockProvider.now();
         try {
             shedLock.invoke(new JobCall(invocation.invocableClone(), call -> {
                 JobRun run = JobRun.current().orElseThrow();
-                Flux<Object> work = locked(Flux.defer(() -> workOf(call)), run);
-                subscribed.set(true);
-                try {
-                    work.subscribe(subscriber);
-                } catch (RuntimeException | Error fatal) { // Reactor throws these, and never ends the work
-                    run.lock().revoke("its job failed");
-                    throw fatal;
+                if (starts.test(run, asked)) {
+                    subscribed.set(true);
+                    subscribe(Flux.defer(() -> workOf(call)), run, subscriber);
                 }
                 return null;
             }));
@@ -89,21 +106,92 @@ final class ReactiveJob {
         }
     }
 
-    /** The result ends after the release, so that a subscriber that repeats the job finds the lock free. */
-    private static Flux<Object> locked(Flux<Object> work, JobRun run) {
+    /** The subscriber gets the end after the release, so that it can repeat the job at once. */
+    private void subscribe(Flux<Object> work, JobRun run, Subscriber<? super Object> subscriber) {
         CompletableFuture<Boolean> stopped = new CompletableFuture<>();
         run.holdUntil(stopped);
-        LockHandle lock = run.lock();
-        Runnable cancelled = () -> {
-            lock.revoke("its job was cancelled");
-            stopped.completeOnTimeout(true, STOP_SECONDS, TimeUnit.SECONDS);
-        };
         Mono<Object> released = Mono.create(sink -> run.ended().thenRun(sink::success));
-        return work.takeUntilOther(Mono.create(sink -> lock.onLost(sink::success)))
-                .doOnError(stopped::completeExceptionally) // not earlier: its signal would hide the error
-                .concatWith(Mono.fromRunnable(lock::ensureHeld))
-                .doOnComplete(() -> stopped.complete(true))
-                .doOnError(failure -> cancelled.run()).doOnCancel(cancelled)
+        CompletableFuture<Object> loss = new CompletableFuture<>();
+        Flux<Object> locked = work.concatWith(Mono.fromRunnable(run::ensureComplete))
+                .doOnError(stopped::completeExceptionally).doOnComplete(() -> stopped.complete(true))
+                .takeUntilOther(whenGone(run.lock()).doOnNext(lost -> {
+                    loss.completeExceptionally(lost);
+                    stopped.completeOnTimeout(true, STOP_SECONDS, TimeUnit.SECONDS);
+                }))
+                .concatWith(Mono.defer(() -> loss.isDone() ? Mono.fromFuture(loss) : Mono.empty()))
                 .onErrorResume(failure -> released.then(Mono.error(failure))).concatWith(released);
+        try {
+            Flux.create(sink -> {
+                if (sink.isCancelled()) {
+                    stopped.complete(true);
+                } else {
+                    locked.contextWrite(sink.contextView()).subscribe(new Relay(sink, run.lock()));
+                }
+            }).subscribe(subscriber);
+        } catch (RuntimeException | Error fatal) { // Reactor throws these, and never ends the work
+            stopped.completeExceptionally(fatal);
+            throw fatal;
+        }
+    }
+
+    /** A handle signals only once, so a loss after another signal must be polled for. */
+    private Mono<LockLostException> whenGone(LockHandle lock) {
+        return Mono.create(sink -> lock.onLost(sink::success)).thenMany(Flux.interval(Duration.ZERO, POLL))
+                .flatMap(poll -> Mono.justOrEmpty(lossOf(lock))).filter(this::isGone).next();
+    }
+
+    private static Optional<LockLostException> lossOf(LockHandle lock) {
+        try {
+            lock.ensureHeld();
+            return Optional.empty();
+        } catch (LockLostException lost) {
+            return Optional.of(lost);
+        }
+    }
+
+    private boolean isGone(LockLostException lost) {
+        return switch (lost.loss().kind()) {
+            case RELEASED -> false;
+            case SESSION_CLOSED -> !lockedWork.isClosing(); // otherwise somebody has used force
+            default -> true;
+        };
+    }
+
+    /** Passes the work on to its subscriber. If that cancels, the work gets its signal and continues. */
+    private static final class Relay extends BaseSubscriber<Object> {
+        private final FluxSink<Object> sink;
+        private final LockHandle lock;
+
+        Relay(FluxSink<Object> sink, LockHandle lock) {
+            this.sink = sink;
+            this.lock = lock;
+        }
+
+        @Override
+        protected void hookOnSubscribe(Subscription subscription) {
+            sink.onCancel(() -> {
+                lock.signal("its job was cancelled");
+                // The remaining steps may block, which the thread that cancels does not expect.
+                Daemons.named("synod-job-cancelled").execute(this::requestUnbounded);
+            });
+            sink.onRequest(this::request);
+        }
+
+        @Override
+        protected void hookOnNext(Object value) {
+            sink.next(value);
+        }
+
+        @Override
+        protected void hookOnComplete() {
+            sink.complete();
+        }
+
+        @Override
+        protected void hookOnError(Throwable failure) {
+            if (!sink.isCancelled() || !(failure instanceof LockLostException)) {
+                sink.error(failure); // after a cancellation, Reactor logs it
+            }
+        }
     }
 }

@@ -27,18 +27,22 @@ final class Role implements Context {
     private static final int AGAIN_SECONDS = 1;
     private static final int AGAIN_SECONDS_MAX = 30;
     private static final int AFTER_REFUSAL_SECONDS = 10;
+    /** How long a revocation waits for the interrupted listeners of the grant, if the guarantee allows. */
+    private static final long LISTENER_MILLIS = 1000;
 
     private final Coordination coordination;
     private final String name;
     private final Election election;
     private final ApplicationEventPublisher events;
-    /** Held while listeners run, so that grants and revocations alternate, also across two campaigns. */
+    /** Held during a revocation, so that the next grant waits for it, also across two campaigns. */
     private final Object publishing = new Object();
     /** The current campaign; null while the role is stopped. Changed while this object is locked. */
     private volatile @Nullable Campaign campaign;
     private @Nullable Candidacy candidacy;
-    /** The leadership whose grant was published last, until it is revoked. */
-    private volatile @Nullable Leadership granted;
+    /** The grant that was published last, until it is revoked. */
+    private volatile @Nullable Grant granted;
+    /** Work that has only checked the leadership has no known end. It is assumed to run until this time. */
+    private volatile long checkedUntilNanos = System.nanoTime();
     /** The pause before the next campaign. It doubles with each grant in a row whose listener fails. */
     private volatile int againSeconds = AGAIN_SECONDS;
 
@@ -65,7 +69,7 @@ final class Role implements Context {
         return CompletableFuture.runAsync(() -> {
             synchronized (publishing) {
                 if (campaign == null) {
-                    revoke(granted);
+                    revoke();
                 }
             }
         }, Daemons.named("synod-resignation"));
@@ -94,14 +98,37 @@ final class Role implements Context {
         }
     }
 
-    private void revoke(@Nullable Leadership leadership) {
+    private void revoke(Leadership leadership) {
         synchronized (publishing) {
-            if (leadership != null && leadership == granted) {
-                granted = null;
-                LOG.info("this application no longer leads the role {}", name);
-                publish(new OnRevokedEvent(this, this, name));
+            Grant grant = granted;
+            if (grant != null && grant.leadership == leadership) {
+                revoke();
             }
         }
+    }
+
+    /** Returns when all listeners have returned. Call it while {@link #publishing} is held. */
+    private void revoke() {
+        Grant grant = granted;
+        if (grant == null) {
+            return;
+        }
+        granted = null;
+        LOG.info("this application no longer leads the role {}", name);
+        grant.thread.interrupt();
+        long waitMillis = Math.min(LISTENER_MILLIS, coordination.session().guaranteedFor().toMillis());
+        if (!grant.returned.copy().completeOnTimeout(false, waitMillis, TimeUnit.MILLISECONDS).join()) {
+            // The listener may wait for this event, or may still start work that the second event must stop.
+            publish(new OnRevokedEvent(this, this, name));
+            grant.returned.join();
+        }
+        publish(new OnRevokedEvent(this, this, name));
+    }
+
+    /** Keeps the leadership for work that has checked it. */
+    private void awaitCheckedWork() {
+        new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, checkedUntilNanos - System.nanoTime(), TimeUnit.NANOSECONDS).join();
     }
 
     /** Returns false if a listener has failed. */
@@ -116,8 +143,21 @@ final class Role implements Context {
         }
     }
 
+    /** Only for reports. Work must use {@link #leadership}. */
+    boolean leads() {
+        Grant grant = granted;
+        return grant != null && grant.leadership.isHeld();
+    }
+
     Optional<Leadership> leadership() {
-        return Optional.ofNullable(granted).filter(Leadership::isHeld);
+        Grant grant = granted;
+        if (grant == null || !grant.leadership.isHeld()) {
+            return Optional.empty();
+        }
+        if (Thread.currentThread() != grant.thread) { // the work of a listener ends with the revocation
+            checkedUntilNanos = System.nanoTime() + coordination.session().ttl().toNanos();
+        }
+        return Optional.of(grant.leadership).filter(Leadership::isHeld); // it may have ended meanwhile
     }
 
     @Override
@@ -128,9 +168,10 @@ final class Role implements Context {
     /** Gives the leadership to the next candidate, if there is one, and becomes the last in the queue. */
     @Override
     public void yield() {
-        Leadership leadership = granted;
-        if (leadership != null) {
-            leadership.resign();
+        Grant grant = granted;
+        if (grant != null) {
+            checkedUntilNanos = System.nanoTime();
+            grant.leadership.resign();
         }
     }
 
@@ -144,6 +185,31 @@ final class Role implements Context {
         return "role " + name;
     }
 
+    /** Publishes a grant on its own thread, so that a listener that works cannot delay the revocation. */
+    private final class Grant {
+        private final Leadership leadership;
+        private final Thread thread = new Thread(this::run, "synod-leader-" + name);
+        private final CompletableFuture<Boolean> returned = new CompletableFuture<>();
+
+        Grant(Leadership leadership) {
+            this.leadership = leadership;
+            thread.setDaemon(true);
+        }
+
+        private void run() {
+            boolean started = publish(new OnGrantedEvent(Role.this, Role.this, name));
+            returned.complete(true);
+            if (started) {
+                againSeconds = AGAIN_SECONDS;
+            } else if (granted == this) {
+                int seconds = Math.min(2 * againSeconds, AGAIN_SECONDS_MAX);
+                againSeconds = seconds;
+                LOG.warn("this application resigns from the role {}, and tries again in {} s", name, seconds);
+                leadership.resign();
+            }
+        }
+    }
+
     /** Spring Integration knows no pause, so jeopardy revokes, and recovery grants again. */
     private final class Campaign implements LeadershipListener {
         @Override
@@ -152,18 +218,12 @@ final class Role implements Context {
                 if (campaign != this) {
                     return;
                 }
-                revoke(granted); // of the previous campaign, whose thread is late
-                granted = leadership;
+                revoke(); // of the previous campaign, whose thread is late
                 LOG.info("this application leads the role {}, with the fencing token {}", name,
                         leadership.fencingToken());
-                if (publish(new OnGrantedEvent(Role.this, Role.this, name))) {
-                    againSeconds = AGAIN_SECONDS;
-                    return;
-                }
-                int seconds = Math.min(2 * againSeconds, AGAIN_SECONDS_MAX);
-                againSeconds = seconds;
-                LOG.warn("this application resigns from the role {}, and tries again in {} s", name, seconds);
-                leadership.resign();
+                Grant grant = new Grant(leadership);
+                granted = grant;
+                grant.thread.start();
             }
         }
 
@@ -180,6 +240,9 @@ final class Role implements Context {
         @Override
         public void onDeposed(Leadership leadership, Loss why) {
             revoke(leadership);
+            if (why.kind() == Loss.Kind.RESIGNED || why.kind() == Loss.Kind.SESSION_CLOSED) {
+                awaitCheckedWork();
+            }
         }
     }
 }

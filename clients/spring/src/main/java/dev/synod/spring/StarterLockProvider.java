@@ -1,11 +1,9 @@
 package dev.synod.spring;
 
-import dev.synod.client.Coordination;
 import dev.synod.shedlock.JobRun;
 import dev.synod.shedlock.SynodLockProvider;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -16,14 +14,11 @@ import org.slf4j.LoggerFactory;
 final class StarterLockProvider implements ExtensibleLockProvider {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLockProvider.class);
 
-    private final Coordination client;
     private final SynodLockProvider provider;
     private final LockObservations observations;
     private final LockedWork work;
 
-    StarterLockProvider(Coordination client, SynodLockProvider provider, LockObservations observations,
-            LockedWork work) {
-        this.client = client;
+    StarterLockProvider(SynodLockProvider provider, LockObservations observations, LockedWork work) {
         this.provider = provider;
         this.observations = observations;
         this.work = work;
@@ -50,9 +45,6 @@ final class StarterLockProvider implements ExtensibleLockProvider {
         if (lock.isPresent()) {
             JobRun run = JobRun.current().orElseThrow();
             started.complete(run);
-            // A program may never unlock, and rely on lockAtMostFor. A lost lock lasts at most one TTL.
-            run.lock().onLost(loss -> CompletableFuture
-                    .delayedExecutor(client.session().ttl().toNanos(), TimeUnit.NANOSECONDS).execute(end));
             run.ended().thenRun(end).thenRun(observations.holding()::stop);
         }
         return lock;

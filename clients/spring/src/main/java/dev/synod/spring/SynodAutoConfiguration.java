@@ -44,7 +44,9 @@ public final class SynodAutoConfiguration {
         Coordination.Builder builder = Coordination.builder();
         ifSet(set.endpoint(), builder::endpoint);
         details.ifAvailable(found -> builder.endpoint(found.getEndpoint()));
-        ifSet(set.namespace(), builder::namespace);
+        if (set.namespace() != null) { // an empty one is an error, and not the namespace of everybody
+            builder.namespace(set.namespace());
+        }
         ifSet(set.tokenFile(), file -> builder.tokenFile(Path.of(file)));
         ifSet(set.identity(), builder::identity);
         ifSet(set.ttl(), builder::ttl);
@@ -63,7 +65,7 @@ public final class SynodAutoConfiguration {
                 .equalsIgnoreCase(SpringProperties.getProperty(DefaultLifecycleProcessor.EXIT_PROPERTY_NAME));
     }
 
-    /** An empty text counts as not set, as it does in the environment of the client. */
+    /** An empty text counts as not set. */
     private static <T> void ifSet(@Nullable T value, Consumer<T> setter) {
         if (value != null && !value.equals("")) {
             setter.accept(value);
@@ -93,7 +95,7 @@ public final class SynodAutoConfiguration {
         ExtensibleLockProvider synodLockProvider(Coordination coordination, SynodProperties set,
                 ObjectProvider<ObservationRegistry> observations, LockedWork work) {
             SynodLockProvider provider = new SynodLockProvider(coordination);
-            return new StarterLockProvider(coordination,
+            return new StarterLockProvider(
                     set.shedlock().holdUntilDone() ? provider.holdUntilDone() : provider,
                     new LockObservations(observations, "shedlock"), work);
         }

@@ -28,7 +28,8 @@ public final class SynodLeaders implements SmartLifecycle {
 
     /**
      * Returns the leadership of a role, with its fencing token, if this application leads and that is
-     * guaranteed.
+     * guaranteed. Outside a listener of {@code OnGrantedEvent}, the caller may now work for one TTL: a
+     * shutdown does not hand the leadership over within that time.
      *
      * @throws IllegalArgumentException if the role is not one of {@code synod.leader.roles}
      */
@@ -39,6 +40,12 @@ public final class SynodLeaders implements SmartLifecycle {
                     "the role %s is not one of %s; add it to synod.leader.roles".formatted(role, roles()));
         }
         return found.leadership();
+    }
+
+    /** As {@link #leadership}, for a caller that starts no work. */
+    boolean leads(String role) {
+        Role found = roles.get(role);
+        return found != null && found.leads();
     }
 
     List<String> roles() {
@@ -58,8 +65,8 @@ public final class SynodLeaders implements SmartLifecycle {
     }
 
     /**
-     * Resigns from all roles. Spring waits for {@code done}, so the session stays open, and no other leader
-     * is elected, until the listeners of the revocation have returned or the time for the shutdown is over.
+     * Resigns from all roles, and runs {@code done} when the listeners have returned. No other leader is
+     * elected before that, even if Spring stops waiting.
      */
     @Override
     public void stop(Runnable done) {

@@ -5,6 +5,7 @@ import dev.synod.client.CoordinationException;
 import dev.synod.client.LockHandle;
 import dev.synod.client.LockLostException;
 import dev.synod.client.LockTimeoutException;
+import dev.synod.client.Loss;
 import dev.synod.client.NamedLock;
 import dev.synod.client.Names;
 import dev.synod.client.Session;
@@ -23,13 +24,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.integration.util.CheckedCallable;
 
 /**
  * Synod's locks for Spring Integration. A lock belongs to the thread that has acquired it, and is reentrant.
- * It has no time limit: it lasts until it is unlocked, or lost with the session.
+ * It has no time limit: it lasts until it is unlocked, or lost with the session. Its signal interrupts the
+ * thread.
  *
  * <p>If the sidecar refuses, or does not answer within the limit of a wait, acquiring throws
  * {@link CannotAcquireLockException}. If the lock was lost, {@link Lock#unlock} throws
@@ -40,6 +44,8 @@ import org.springframework.integration.util.CheckedCallable;
  * versions. This class is not public, because its inherited methods would be raw in version 7.
  */
 final class SynodLockRegistry implements LockRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger(SynodLocks.class);
+
     private final Coordination coordination;
     private final SessionRenewal renewal;
     private final LockedWork work;
@@ -49,14 +55,35 @@ final class SynodLockRegistry implements LockRegistry {
 
     private record Holder(Thread thread, String name) {}
 
-    /** A lock that was acquired {@code count} times. */
-    private record Hold(LockHandle handle, Observation observation, Runnable end, int count, boolean failed) {
-        Hold plus(int more) {
-            return new Hold(handle, observation, end, count + more, failed);
+    /** A lock of one thread. Other threads may only interrupt it. */
+    private static final class Hold {
+        private final Thread thread = Thread.currentThread();
+        private final LockHandle handle;
+        private final Observation observation;
+        private final Runnable end;
+        /** How often the thread has acquired the lock. */
+        private int count = 1;
+        private boolean failed;
+        private boolean unlocked;
+        private boolean interrupted;
+
+        Hold(LockHandle handle, Observation observation, Runnable end) {
+            this.handle = handle;
+            this.observation = observation;
+            this.end = end;
         }
 
-        Hold afterFailure() {
-            return new Hold(handle, observation, end, count, true);
+        synchronized void interrupt() {
+            if (!unlocked && !thread.isInterrupted()) {
+                thread.interrupt();
+                interrupted = true;
+            }
+        }
+
+        /** Prevents further interrupts, and returns whether there was one. */
+        synchronized boolean endInterrupts() {
+            unlocked = true;
+            return interrupted;
         }
     }
 
@@ -98,8 +125,10 @@ final class SynodLockRegistry implements LockRegistry {
             try {
                 return block.call();
             } catch (Throwable failure) {
-                holds.computeIfPresent(new Holder(Thread.currentThread(), nameOf(key)),
-                        (holder, hold) -> hold.count == 1 ? hold.afterFailure() : hold);
+                Hold hold = holds.get(new Holder(Thread.currentThread(), nameOf(key)));
+                if (hold != null && hold.count == 1) {
+                    hold.failed = true;
+                }
                 throw failure;
             }
         };
@@ -215,14 +244,21 @@ final class SynodLockRegistry implements LockRegistry {
             try {
                 if (hold != null) {
                     hold.handle.ensureHeld();
-                    holds.put(holder, hold.plus(1));
+                    hold.count++;
                     return true;
                 }
                 Optional<LockHandle> granted = observations.waiting(attempt);
                 granted.ifPresent(handle -> {
                     Runnable end =
                             work.begin("the lock " + name, () -> holder.thread == Thread.currentThread());
-                    holds.put(holder, new Hold(handle.asBlock(), observations.holding(), end, 1, false));
+                    Hold first = new Hold(handle.asBlock(), observations.holding(), end);
+                    holds.put(holder, first);
+                    handle.onLost(loss -> {
+                        if (loss.kind() != Loss.Kind.RELEASED) {
+                            LOG.warn("the work under the lock {} must stop: {}", name, loss.text());
+                        }
+                        first.interrupt();
+                    });
                 });
                 return granted.isPresent();
             } catch (CoordinationException failure) {
@@ -244,18 +280,25 @@ final class SynodLockRegistry implements LockRegistry {
                         the same time, so check the data that it protects"""
                         .formatted(name, lost.loss().text()), lost);
             } finally {
-                if (hold.count > 1) {
-                    holds.put(holder, hold.plus(-1));
-                } else {
+                hold.count--;
+                if (hold.count == 0) {
                     holds.remove(holder);
-                    if (hold.failed) {
-                        hold.handle.revoke("its block failed");
-                    }
-                    hold.handle.close();
-                    hold.end.run();
-                    hold.observation.stop();
+                    release(hold);
                 }
             }
+        }
+
+        private void release(Hold hold) {
+            if (hold.endInterrupts() && holds.values().stream()
+                    .allMatch(other -> other.thread != hold.thread || other.handle.isHeld())) {
+                Thread.interrupted(); // the interrupt was meant only for the work under this lock
+            }
+            if (hold.failed) {
+                hold.handle.signal("its block failed");
+            }
+            hold.handle.close();
+            hold.end.run();
+            hold.observation.stop();
         }
 
         @Override

@@ -1,7 +1,13 @@
 package dev.synod.spring;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.synod.client.Coordination;
+import dev.synod.testkit.TestCluster;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.springframework.boot.Banner;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.aop.AopAutoConfiguration;
@@ -18,6 +24,17 @@ final class Applications {
     @ImportAutoConfiguration({SynodAutoConfiguration.class, DisabledAutoConfiguration.class,
         AopAutoConfiguration.class})
     static final class Starter {}
+
+    /** Returns another client in the namespace of the applications. */
+    Coordination connect(TestCluster cluster) {
+        return cluster.member(0).client().namespace(namespace).ttl(PATIENCE).callTimeout(PATIENCE).connect();
+    }
+
+    /** Returns when the thread is interrupted, and fails if that does not happen. */
+    static void awaitInterrupt() {
+        assertThatThrownBy(() -> new CountDownLatch(1).await(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .isInstanceOf(InterruptedException.class);
+    }
 
     SpringApplicationBuilder at(String endpoint, Class<?>... beans) {
         return new SpringApplicationBuilder(Starter.class).sources(beans).bannerMode(Banner.Mode.OFF)

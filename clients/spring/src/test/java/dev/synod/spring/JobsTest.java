@@ -10,6 +10,7 @@ import dev.synod.client.LockHandle;
 import dev.synod.client.LockLostException;
 import dev.synod.client.Loss;
 import dev.synod.client.NamedLock;
+import dev.synod.shedlock.JobRun;
 import dev.synod.shedlock.SynodLockProvider;
 import dev.synod.testkit.SynodTest;
 import dev.synod.testkit.TestCluster;
@@ -112,12 +113,61 @@ final class JobsTest {
     }
 
     @Test
-    void aCancelledSubscriptionSignalsAndReleases() {
-        assertThat(jobs.flux(() -> begin(Flux.just("a").concatWith(Flux.never()))).blockFirst(PATIENCE))
-                .isEqualTo("a");
+    void aCancelledSubscriptionSignalsAndKeepsTheLockUntilThePublisherEnds() {
+        Flux<String> steps = Flux.just("a", "b").concatWith(Mono.fromFuture(work));
+        assertThat(jobs.flux(() -> begin(steps)).blockFirst(PATIENCE)).isEqualTo("a");
 
-        await().atMost(PATIENCE.dividedBy(2)).until(this::isFree);
-        assertThat(signal).isDone();
+        assertThat(signal).succeedsWithin(PATIENCE);
+        assertThat(isFree()).isFalse();
+        work.complete("done");
+        await().atMost(PATIENCE).until(this::isFree);
+    }
+
+    @Test
+    void aLossAfterAnotherSignalCancelsAReactiveJob() {
+        var result = jobs.mono(() -> begin(Mono.fromFuture(work))).toFuture();
+        assertThat(started).succeedsWithin(PATIENCE);
+        result.cancel(true);
+        assertThat(signal).succeedsWithin(PATIENCE);
+
+        lock.breakLock("test");
+
+        await().atMost(PATIENCE).until(work::isCancelled);
+    }
+
+    @Test
+    void aReactiveJobSeesTheContextOfItsSubscriber() {
+        Mono<String> job = jobs.mono(() -> Mono.deferContextual(context -> Mono.just(context.get("user"))));
+
+        assertThat(job.contextWrite(context -> context.put("user", "ann")).block(PATIENCE)).isEqualTo("ann");
+    }
+
+    private String endAfterSignal(boolean finished) {
+        JobRun run = JobRun.current().orElseThrow();
+        run.lock().signal("test");
+        Applications.awaitInterrupt();
+        if (finished) {
+            run.markFinished();
+        }
+        return "done";
+    }
+
+    @Test
+    void aJobThatEndsAfterItsSignalFails() {
+        assertThatThrownBy(() -> jobs.plain(() -> endAfterSignal(false)))
+                .isInstanceOf(LockLostException.class);
+        assertThatThrownBy(jobs.mono(() -> Mono.just(endAfterSignal(false)))::block)
+                .isInstanceOf(LockLostException.class);
+        assertThat(jobs.future(() -> CompletableFuture.completedFuture(endAfterSignal(false))))
+                .failsWithin(PATIENCE).withThrowableThat().withCauseInstanceOf(LockLostException.class);
+    }
+
+    @Test
+    void aJobThatHasFinishedSucceedsAfterItsSignal() {
+        assertThat(jobs.plain(() -> endAfterSignal(true))).isEqualTo("done");
+        assertThat(jobs.mono(() -> Mono.just(endAfterSignal(true))).block(PATIENCE)).isEqualTo("done");
+        assertThat(jobs.future(() -> CompletableFuture.completedFuture(endAfterSignal(true))))
+                .succeedsWithin(PATIENCE);
     }
 
     @Test
@@ -146,10 +196,11 @@ final class JobsTest {
         assertThat(result).succeedsWithin(PATIENCE).isEqualTo("done");
 
         FutureTask<String> task = new FutureTask<>(() -> "done");
-        assertThat(jobs.future(() -> begin(task))).isSameAs(task);
+        Future<String> ofTask = jobs.future(() -> begin(task));
         assertThat(isFree()).isFalse();
         task.run();
-        await().atMost(PATIENCE).until(this::isFree);
+        assertThat(ofTask).succeedsWithin(PATIENCE).isEqualTo("done");
+        assertThat(isFree()).isTrue();
         assertThat(signal).isNotDone();
     }
 
@@ -215,6 +266,7 @@ final class JobsTest {
     @Test
     void aJobMayCloseItsApplication() {
         assertThat(CompletableFuture.supplyAsync(() -> jobs.plain(() -> {
+            JobRun.current().orElseThrow().markFinished();
             application.close();
             return "closed";
         }), Thread::startVirtualThread)).succeedsWithin(PATIENCE.dividedBy(2));

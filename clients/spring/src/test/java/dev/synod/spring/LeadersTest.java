@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.FencingToken;
 import dev.synod.testkit.SynodTest;
 import dev.synod.testkit.TestCluster;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +33,7 @@ final class LeadersTest {
     private final Applications applications = new Applications();
     private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final AtomicBoolean failsOnce = new AtomicBoolean();
+    private volatile Runnable onGranted = () -> {};
 
     private record Event(String text, Context context) {}
 
@@ -38,6 +42,9 @@ final class LeadersTest {
             if (event instanceof AbstractLeaderEvent change) {
                 events.add(new Event(name + (change instanceof OnGrantedEvent ? " granted" : " revoked"),
                         change.getContext()));
+                if (change instanceof OnGrantedEvent) {
+                    onGranted.run();
+                }
                 if (failsOnce.getAndSet(false)) {
                     throw new IllegalStateException("the database is not there yet");
                 }
@@ -54,7 +61,8 @@ final class LeadersTest {
     }
 
     private static FencingToken token(ConfigurableApplicationContext application) {
-        return application.getBean(SynodLeaders.class).leadership("importer").orElseThrow().fencingToken();
+        return application.getBean(Coordination.class).election("importer").view().leader().orElseThrow()
+                .fencingToken();
     }
 
     private static void awaitWaitingCandidate(ConfigurableApplicationContext application) {
@@ -89,7 +97,7 @@ final class LeadersTest {
         try (var _ = start("a", cluster.member(0).endpoint())) {
             expect("a granted");
             expect("a revoked");
-            assertThat(expect("a granted").isLeader()).isTrue();
+            expect("a granted");
         }
     }
 
@@ -104,6 +112,42 @@ final class LeadersTest {
             expect("a revoked");
             expect("a granted");
             assertThat(token(a)).isGreaterThan(first);
+        }
+    }
+
+    @Test
+    void aListenerThatWorksIsRevokedWhileItRunsAndAgainWhenItHasReturned() throws Exception {
+        CompletableFuture<Void> work = new CompletableFuture<>();
+        onGranted = work::join;
+        try (TestCluster pair = TestCluster.start(2);
+                var _ = start("a", pair.member(0).endpoint(), "--synod.ttl=2s", "--synod.call-timeout=1s")) {
+            expect("a granted");
+
+            pair.member(1).pause();
+
+            expect("a revoked");
+            work.complete(null);
+            expect("a revoked");
+            pair.member(1).resume();
+            expect("a granted");
+        }
+    }
+
+    @Test
+    void aShutdownKeepsALeadershipForOneTtlAfterTheLastCheck(TestCluster cluster) throws Exception {
+        Duration ttl = Duration.ofSeconds(3);
+        try (var a = start("a", cluster.member(0).endpoint(), "--synod.ttl=" + ttl);
+                Coordination other = applications.connect(cluster)) {
+            Context role = expect("a granted");
+            Candidacy next = other.election("importer").candidate("b").start();
+            long checkedNanos = System.nanoTime();
+            assertThat(role.isLeader()).isTrue();
+
+            Thread.startVirtualThread(a::close);
+
+            assertThat(next.await(PATIENCE)).isPresent();
+            assertThat(Duration.ofNanos(System.nanoTime() - checkedNanos)).isGreaterThanOrEqualTo(ttl);
+            next.close();
         }
     }
 

@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock;
+import net.javacrumbs.shedlock.spring.annotation.EnableSchedulerLock.InterceptMode;
 import net.javacrumbs.shedlock.spring.annotation.SchedulerLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,8 +31,10 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+import reactor.core.publisher.Mono;
 
 @SynodTest
 @Tag("slow")
@@ -85,6 +89,19 @@ final class StartTest {
         assertThat(report(applications.at(endpoint), "--synod.leader.roles=a:b"))
                 .contains("\"a:b\"", "ASCII letters", "Correct the properties");
         assertThat(report(applications.at(endpoint), "--synod.namespace=a b")).contains("\"a b\"");
+    }
+
+    @Test
+    void anEmptyNamespaceIsReported() {
+        assertThat(report(applications.at(endpoint), "--synod.namespace=")).contains("namespace", "\"\"");
+    }
+
+    @Test
+    void aMisspeltPropertyFailsTheStart() {
+        assertThat(catchThrowable(() -> applications.at(endpoint).run("--synod.namspace=shop").close()))
+                .rootCause().hasMessageContaining("synod.namspace");
+        applications.at(endpoint).run("--synod.enabled=true", "--synod.shedlock.hold-until-done=true")
+                .close();
     }
 
     @Test
@@ -145,6 +162,48 @@ final class StartTest {
         try (var application = applications.at(endpoint, Wrapper.class, Job.class).run()) {
             application.getBean(Job.class).run(() -> SynodLockProvider.currentLock().ensureHeld());
         }
+    }
+
+    static class ReactiveWork {
+        @SchedulerLock(name = "job", lockAtMostFor = "1m")
+        public Mono<String> run() {
+            return Mono.empty();
+        }
+    }
+
+    static class TaskJob {
+        @SchedulerLock(name = "job")
+        public FutureTask<String> run() {
+            return new FutureTask<>(() -> "done");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @SuppressWarnings("removal") // applications still use this mode
+    @EnableSchedulerLock(defaultLockAtMostFor = "1m", interceptMode = InterceptMode.PROXY_SCHEDULER)
+    static final class SchedulerMode {}
+
+    @Test
+    void aJobThatCannotKeepItsLockIsReported() {
+        assertThat(report(applications.at(endpoint, Wrapper.class, ReactiveWork.class)))
+                .contains("ReactiveWork.run", "is a wrapper", "@LockProviderToUse");
+        assertThat(report(applications.at(endpoint, TaskJob.class))).contains("a cancelled FutureTask");
+        assertThat(report(applications.at(endpoint, SchedulerMode.class, Job.class)))
+                .contains("Remove interceptMode");
+    }
+
+    static final class SecondProvider {
+        @Bean
+        @Primary
+        LockProvider other() {
+            return job -> Optional.empty();
+        }
+    }
+
+    @Test
+    void anotherProviderNeedsLockAtMostForEvenBesideThatOfSynod() {
+        assertThat(report(applications.at(endpoint, Wrapper.class, SecondProvider.class, Job.class)))
+                .contains("Job.run has no lockAtMostFor");
     }
 
     static class FinalJob {

@@ -47,7 +47,7 @@ final class SynodLockRegistryTest {
     @AfterEach
     void close() {
         renewal.close();
-        client.close();
+        client.forceClose();
     }
 
     private static <T> T elsewhere(Callable<T> work) throws Exception {
@@ -76,10 +76,25 @@ final class SynodLockRegistryTest {
     }
 
     @Test
+    void aLossInterruptsTheThreadOnlyUntilItUnlocks() {
+        lock.lock();
+        breakAndAwaitInterrupt();
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    private void breakAndAwaitInterrupt() {
+        Thread.startVirtualThread(() -> client.lock("a").breakLock("maintenance"));
+        Applications.awaitInterrupt();
+    }
+
+    @Test
     void aLostLockCannotBeEnteredAgainAndItsUnlockThrows() {
         lock.lock();
-        client.lock("a").breakLock("maintenance");
-        await().atMost(PATIENCE).pollInSameThread().until(() -> !SynodLocks.handle(lock).isHeld());
+        breakAndAwaitInterrupt();
 
         assertThatThrownBy(lock::tryLock).isInstanceOf(CannotAcquireLockException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class)
