@@ -438,7 +438,7 @@ public final class SynodCluster implements Cluster {
 
         @Override
         public void close() {
-            coordination.close();
+            coordination.forceClose(); // also frees the locks of hold()
         }
     }
 }

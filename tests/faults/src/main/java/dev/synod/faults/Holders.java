@@ -59,6 +59,6 @@ final class Holders implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(Coordination::close);
+        clients.forEach(Coordination::forceClose);
     }
 }

@@ -42,6 +42,6 @@ final class HeldLock implements AutoCloseable {
 
     @Override
     public void close() {
-        application.close();
+        application.forceClose();
     }
 }

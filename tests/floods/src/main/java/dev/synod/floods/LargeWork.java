@@ -69,7 +69,7 @@ final class LargeWork {
                     (call, observer) -> OverviewServiceGrpc.newStub(calls.channel(call))
                             .getOverview(GetOverviewRequest.getDefaultInstance(), observer)));
         } finally {
-            client.close();
+            client.forceClose();
         }
         beside.measure("end of their session", () -> Calls.hold(1));
     }

@@ -130,6 +130,6 @@ final class Neighbour implements AutoCloseable {
             tally.wrong("the other team lost its lock");
         }
         calls.close();
-        client.close();
+        client.forceClose();
     }
 }

@@ -55,6 +55,7 @@ final class WaitFloods {
                 tally.wrong("the release or a waiting call was refused");
             }
             waiting.forEach(each -> each.cancel(true));
+            application.forceClose(); // frees the locks that it holds
         }
     }
 
@@ -80,6 +81,7 @@ final class WaitFloods {
                 }
             }
             over.set(true);
+            other.forceClose();
         }
     }
 }
