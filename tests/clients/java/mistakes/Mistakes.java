@@ -23,7 +23,8 @@ public final class Mistakes {
         String outcome = "silent";
         try {
             call.run("row-%04d".formatted(number));
-        } catch (CoordinationException | IllegalArgumentException | NullPointerException e) {
+        } catch (CoordinationException | IllegalArgumentException | IllegalStateException
+                | NullPointerException e) {
             outcome = "error " + e;
         } catch (Exception e) {
             outcome = "crash " + e;

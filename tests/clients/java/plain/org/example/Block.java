@@ -2,7 +2,9 @@ package org.example;
 
 import dev.synod.client.Candidacy;
 import dev.synod.client.Candidate;
+import dev.synod.client.Coordination;
 import dev.synod.client.FencingToken;
+import dev.synod.client.Job;
 import dev.synod.client.Leadership;
 import dev.synod.client.LeadershipListener;
 import dev.synod.client.Loss;
@@ -10,20 +12,24 @@ import dev.synod.client.NamedLock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
-/** Work of the driver under a lock or a leadership. It lasts until a command gives it an outcome. */
+/** Work of the driver under a hold. It lasts until a command gives it an outcome. */
 final class Block {
     private final Driver command;
     private final Thread caller;
     private final CompletableFuture<Void> outcome = new CompletableFuture<>();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    private final boolean hangs;
+    private final AtomicBoolean hasHung = new AtomicBoolean();
     private volatile boolean inTask;
     private volatile boolean stopped;
 
-    Block(Driver command, Thread caller) {
+    Block(Driver command, Thread caller, boolean hangs) {
         this.command = command;
         this.caller = caller;
+        this.hangs = hangs;
     }
 
     /** The signal is an interrupt of the task. After a failure, only a listener can still get one. */
@@ -51,7 +57,13 @@ final class Block {
             public void onElected(Leadership leadership) {
                 if (!stopped) {
                     startSteps(leadership.fencingToken());
-                    CompletableFuture.anyOf(outcome, cancelled).join();
+                    try {
+                        CompletableFuture.anyOf(outcome, cancelled).get();
+                    } catch (InterruptedException ended) {
+                        // onDeposed follows
+                    } catch (ExecutionException failure) {
+                        throw new IllegalStateException(failure.getCause());
+                    }
                 }
             }
 
@@ -66,9 +78,35 @@ final class Block {
         }
     }
 
+    /** Ignores the signal in its first block, until the release. */
+    void hang(Coordination client, String kind, String name, Duration limit) {
+        Job job = client.job(name, "@every 2s").finishWithin(Duration.ZERO);
+        Runnable close = kind.equals("job")
+                ? (limit.isZero() ? job : job.timeLimit(limit))
+                        .start(run -> ignoreSignal(run.fencingToken()))::close
+                : client.group(name).shards(1).start(shard -> ignoreSignal(shard.fencingToken()))::close;
+        cancelled.join();
+        close.run();
+    }
+
+    private void ignoreSignal(FencingToken token) {
+        if (hasHung.getAndSet(true)) {
+            return;
+        }
+        command.print("granted", ",\"token\":" + token);
+        try {
+            outcome.get();
+        } catch (InterruptedException | ExecutionException signal) {
+            signal();
+            outcome.join();
+        }
+    }
+
     void cancel() {
         cancelled.complete(null);
-        caller.interrupt();
+        if (!hangs) {
+            caller.interrupt();
+        }
     }
 
     void fail() {
@@ -77,6 +115,9 @@ final class Block {
 
     void release() throws InterruptedException {
         outcome.complete(null);
+        if (hangs) {
+            return; // the job or the replica continues
+        }
         if (!inTask) {
             cancel();
         }

@@ -40,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -70,7 +71,8 @@ public final class Driver {
             switch (command.words[0]) {
                 case "connect" -> CLIENTS.put(command.id, new FutureTask<>(command::connect));
                 case "lock", "lead" -> HOLDS.put(command.id, thread);
-                case "work", "serve" -> BLOCKS.put(command.id, new Block(command, thread));
+                case "work", "serve", "hang" ->
+                        BLOCKS.put(command.id, new Block(command, thread, command.words[0].equals("hang")));
                 default -> {}
             }
             thread.start();
@@ -84,11 +86,14 @@ public final class Driver {
                     print("done", "");
                     CLIENTS.get(id).run();
                 }
-                case "close" -> close();
+                case "close" -> close(Coordination::close);
+                case "force-close" -> close(Coordination::forceClose);
                 case "lock" -> lock(client().lock(words[3]), Long.parseLong(words[4]));
                 case "lead" -> lead();
                 case "work" -> BLOCKS.get(id).work(client().lock(words[3]));
                 case "serve" -> BLOCKS.get(id).serve(client().election(words[3]).candidate(id));
+                case "hang" ->
+                        BLOCKS.get(id).hang(CLIENTS.get(words[2]).get(), words[3], words[4], millis(5, 0));
                 case "cancel" -> BLOCKS.get(id).cancel();
                 case "fail" -> BLOCKS.get(id).fail();
                 case "first" -> first();
@@ -147,9 +152,9 @@ public final class Driver {
         return client;
     }
 
-    private void close() throws InterruptedException {
+    private void close(Consumer<Coordination> how) throws InterruptedException {
         try {
-            CLIENTS.get(id).get().close();
+            how.accept(CLIENTS.get(id).get());
         } catch (ExecutionException neverConnected) {
             // nothing to close
         }
@@ -173,6 +178,7 @@ public final class Driver {
     }
 
     private void lead() throws InterruptedException, ExecutionException {
+        CompletableFuture<Void> released = new CompletableFuture<>();
         LeadershipListener listener = new LeadershipListener() {
             @Override
             public void onElected(Leadership leadership) {}
@@ -184,16 +190,21 @@ public final class Driver {
 
             @Override
             public void onDeposed(Leadership leadership, Loss why) {
-                if (why.kind() != Loss.Kind.RESIGNED) {
+                if (!released.isDone()) {
                     lost(why);
                 }
+                released.join();
             }
         };
         try (Candidacy candidacy = client().election(words[3]).candidate(id).start(listener)) {
-            Leadership leadership = candidacy.await(Duration.ofDays(1)).orElseThrow();
-            ValueCommands.FENCES.put(id, values -> values.whileHeld(leadership));
-            print("granted", ",\"token\":" + leadership.fencingToken());
-            check(leadership::isHeld);
+            try {
+                Leadership leadership = candidacy.await(Duration.ofDays(1)).orElseThrow();
+                ValueCommands.FENCES.put(id, values -> values.whileHeld(leadership));
+                print("granted", ",\"token\":" + leadership.fencingToken());
+                check(leadership::isHeld);
+            } finally {
+                released.complete(null); // before the close, which waits for onDeposed
+            }
         }
     }
 

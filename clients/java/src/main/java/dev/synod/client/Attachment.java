@@ -2,10 +2,8 @@ package dev.synod.client;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
-import dev.synod.api.ClaimCalls;
 import dev.synod.api.SessionClock;
 import dev.synod.claim.Backoff;
-import dev.synod.claim.Disconnect;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
@@ -39,13 +37,10 @@ final class Attachment {
     private final Listener listener;
     private final AttachSessionRequest.Attach attach;
     private final long ttlNanos;
-    private final long graceNanos;
     private final SessionClock clock;
     private final long marginNanos;
     private final Backoff backoff = new Backoff();
     private @Nullable Stream stream;
-    /** The stream that was attached last. It may have ended, or the session may be moving away from it. */
-    private @Nullable Stream home;
     private @Nullable Future<?> timer;
     private SessionState toldState = SessionState.JEOPARDY;
     private long attachments;
@@ -89,7 +84,6 @@ final class Attachment {
         this.client = client;
         this.listener = listener;
         this.ttlNanos = ttlNanos;
-        graceNanos = Times.nanos(grace);
         attach = AttachSessionRequest.Attach.newBuilder()
                 .setSessionId(session).setSecret(secret).setOnDisconnectGrace(grace).build();
         marginNanos = marginNanos(ttlNanos);
@@ -118,15 +112,7 @@ final class Attachment {
         if (timer != null) {
             timer.cancel(false);
         }
-        leaveHome();
         cut("the client closed the session");
-    }
-
-    private void leaveHome() {
-        if (home != null) {
-            home.disconnect.cancel();
-            home = null;
-        }
     }
 
     private void connect() {
@@ -159,7 +145,6 @@ final class Attachment {
             // The stream looks open but is silent: another connection may reach a sidecar that answers.
             client.link().replace(current.channel);
             cut("the sidecar was silent for half the session's TTL");
-            clock.endBy(now + graceNanos - marginNanos); // before 0.3.0, a sidecar ends the session then
             broken(now);
         } else if (current.attached && now - nextHeartbeatNanos >= 0) {
             heartbeat(current, now);
@@ -190,7 +175,7 @@ final class Attachment {
 
     /**
      * Attaches over the next endpoint. The previous stream ends only after that, because a sidecar whose
-     * client closes the connection assumes that the application is gone. After each endpoint that does not
+     * client closes its Unix socket assumes that the application is gone. After each endpoint that does not
      * attach the session, the next one gets more time: if all are slow, changing at the same pace would never
      * succeed.
      */
@@ -236,8 +221,6 @@ final class Attachment {
                 }
                 generation = notice.getAttachGeneration();
                 from.attached = true;
-                leaveHome();
-                home = from;
                 patienceNanos = UNANSWERED_MAX * clock.heartbeatNanos();
                 client.link().attachedOver(from.channel);
                 backoff.reset();
@@ -249,9 +232,6 @@ final class Attachment {
             }
             case HEARTBEAT_REPLY -> {
                 AttachSessionResponse.HeartbeatReply notice = message.getHeartbeatReply();
-                if (notice.getSocketDiffers()) {
-                    from.disconnect.socketDiffers();
-                }
                 answered(notice.getSequence(), notice.getState(), notice.getGuaranteedFor());
                 if (clock.unanswered() == 0) {
                     nextHeartbeatNanos = aligned(heartbeatNanos + clock.restNanos(), now,
@@ -318,9 +298,6 @@ final class Attachment {
     }
 
     private void streamEnded(Stream from, @Nullable Throwable failure) {
-        if (from == home && failure != null) {
-            from.disconnect.streamEnded(ClaimCalls.error(failure));
-        }
         if (closed || from != stream) {
             return;
         }
@@ -333,13 +310,6 @@ final class Attachment {
         broken(client.time().nanos());
         publish();
         schedule();
-    }
-
-    private void disconnected(boolean keepsGuarantee) {
-        if (!keepsGuarantee) {
-            clock.endBy(client.time().nanos());
-            publish();
-        }
     }
 
     private void broken(long now) {
@@ -402,8 +372,6 @@ final class Attachment {
         private final Channel channel = client.link().channel();
         private final ClientCall<AttachSessionRequest, AttachSessionResponse> call;
         private final StreamObserver<AttachSessionRequest> up;
-        private final StreamSocket socket = new StreamSocket(client, Attachment.this::disconnected);
-        private final Disconnect disconnect = Disconnect.ofAttachment(graceNanos, socket);
         private long attachSequence;
         private boolean attached;
         private boolean namedSocket;
@@ -430,11 +398,10 @@ final class Attachment {
                 return null;
             }
             namedSocket = true;
-            return socket.name(call.getAttributes(), disconnect);
+            return client.link().socket(call.getAttributes());
         }
 
         void cancel(String why) {
-            disconnect.cancel(); // the connection stays open, so the sidecar knows that the client lives
             call.cancel(why, null);
         }
 

@@ -53,7 +53,7 @@ public final class Cache implements AutoCloseable {
 
     Cache opened() {
         follow(source.list(KeyRange.prefix(prefix)));
-        client.link().track(closed);
+        client.link().trackService(closed);
         return this;
     }
 
@@ -114,8 +114,7 @@ public final class Cache implements AutoCloseable {
         }
         listedNanos = client.time().nanos();
         var next =
-                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue)
-                        .failingInFuture();
+                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
         watch = next;
         Futures.whenDone(next.opened().ended(), (nothing, failure) -> {
             if (failure != null) {
@@ -128,7 +127,7 @@ public final class Cache implements AutoCloseable {
     }
 
     private void listAgainAfter(Throwable failure) {
-        if (closed.isDone() || client.link().isClosed()) {
+        if (closed.isDone() || client.link().servicesHaveEnded()) {
             return;
         }
         boolean isAtOnce = !hasFailed && failure instanceof CoordinationException known

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,10 @@ public final class Candidacy implements AutoCloseable {
     private final Callbacks.Queue queue;
     private final ListenerAdapter standing = new ListenerAdapter();
     private final Claim claim;
+    private final Thread starter = Thread.currentThread();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** Completed when the cluster no longer has the candidate. */
+    private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
     private volatile CompletableFuture<Leadership> elected = new CompletableFuture<>();
 
     Candidacy(
@@ -47,6 +51,7 @@ public final class Candidacy implements AutoCloseable {
 
     Candidacy started() {
         client.link().track(ended);
+        client.link().track(withdrawn);
         client.loop().execute(standing::enter);
         return this;
     }
@@ -90,7 +95,8 @@ public final class Candidacy implements AutoCloseable {
     /**
      * Returns a future that is completed when this candidate cannot lead any more: normally after
      * {@link #close}, with a {@link SessionExpiredException} if the session has ended, or with the error if
-     * the sidecar refused the candidate.
+     * the sidecar refused the candidate. A leader without a listener gets a {@link LockLostException} if its
+     * pod may no longer lead, and must then be closed.
      */
     public CompletableFuture<Void> ended() {
         return client.handedOut(ended.copy());
@@ -102,7 +108,7 @@ public final class Candidacy implements AutoCloseable {
      */
     public CompletableFuture<Void> resign() {
         client.loop().execute(standing::resign);
-        return ended().exceptionally(failure -> null);
+        return client.handedOut(withdrawn.exceptionally(clientClosed -> null));
     }
 
     /**
@@ -157,6 +163,8 @@ public final class Candidacy implements AutoCloseable {
     /** Turns the events of the claim and of the session into calls of the listener. Runs on the loop. */
     private final class ListenerAdapter implements Owned, ClaimOwner {
         private volatile @Nullable Leadership current;
+        /** The work of the last leadership, which keeps the grant after it was told to stop. */
+        private @Nullable Work lastWork;
         /**
          * The token of the grant; 0 for none. The listener learns of it only while the session is guaranteed.
          */
@@ -200,7 +208,7 @@ public final class Candidacy implements AutoCloseable {
         }
 
         private void afterEnd(Runnable task) {
-            Futures.whenDone(ended, (nothing, failure) -> client.loop().execute(task));
+            Futures.whenDone(withdrawn, (nothing, failure) -> client.loop().execute(task));
         }
 
         @Override
@@ -220,17 +228,16 @@ public final class Candidacy implements AutoCloseable {
             Loss loss = cause.isEmpty()
                     ? new Loss(Loss.Kind.OTHER, "it was deposed while the sidecar could not be reached")
                     : Loss.of(ClaimCalls.cause(cause), "");
-            if (cause.isEmpty() || loss.kind() == Loss.Kind.TRANSFERRED) {
-                depose(loss);
-            } else {
+            lose(loss);
+            if (!cause.isEmpty() && loss.kind() != Loss.Kind.TRANSFERRED) {
                 leave(loss, new LockLostException(Candidacy.this.toString(), loss));
             }
         }
 
         @Override
         public void lost(long token, Loss loss) {
-            if (grantedToken <= token) {
-                depose(loss);
+            if (grantedToken <= token && (lastWork == null || lastWork.token <= token)) {
+                lose(loss);
             }
             claim.lost(token);
         }
@@ -246,11 +253,19 @@ public final class Candidacy implements AutoCloseable {
         }
 
         @Override
+        public void sessionEnding(Loss loss) {
+            interrupt();
+            leave(loss, reasonOfEnd(loss));
+        }
+
+        @Override
         public void sessionEnded(Loss loss) {
-            depose(loss);
-            over(refusal != null || loss.kind() == Loss.Kind.SESSION_CLOSED
-                    ? refusal
-                    : session.expired(false));
+            lose(loss);
+            over(refusal != null ? refusal : reasonOfEnd(loss));
+        }
+
+        private @Nullable CoordinationException reasonOfEnd(Loss ofSession) {
+            return ofSession.kind() == Loss.Kind.SESSION_CLOSED ? null : session.expired(false);
         }
 
         @Override
@@ -261,6 +276,7 @@ public final class Candidacy implements AutoCloseable {
         @Override
         public void refused(CallError error) {
             CoordinationException failure = Failures.of(error, "Campaign");
+            interrupt();
             leave(new Loss(Loss.Kind.OTHER, String.valueOf(failure.getMessage())), failure);
         }
 
@@ -281,51 +297,131 @@ public final class Candidacy implements AutoCloseable {
                 }
             } else if (!leads.inJeopardy() && (!guaranteed || handingOver == leads)) {
                 leads.setInJeopardy(true);
-                queue.add(() -> listener.onJeopardy(leads));
+                if (!guaranteed) {
+                    leads.interrupt();
+                }
+                Loss why = handingOver == leads
+                        ? new Loss(Loss.Kind.TRANSFERRED, "it is being transferred")
+                        : Loss.GUARANTEE_ENDED;
+                queue.add(() -> pauseWork(leads, why));
             } else if (leads.inJeopardy() && guaranteed && confirmed && handingOver != leads) {
                 leads.setInJeopardy(false);
-                queue.add(() -> listener.onRestored(leads));
+                queue.add(() -> startWork(leads, listener::onRestored));
             }
         }
 
         private void elect(long token) {
-            Leadership leads = new Leadership(Candidacy.this, token);
+            Work work = session.begin(Work.Kind.LEADERSHIP, key.name(), token);
+            work.isBlock = hasListener();
+            work.thread = hasListener() ? null : starter;
+            lastWork = work;
+            Leadership leads = new Leadership(Candidacy.this, work);
             current = leads;
-            queue.add(() -> start(leads));
+            queue.add(() -> startWork(leads, listener::onElected));
             CompletableFuture<Leadership> future = elected;
             client.callbacks().execute(() -> future.complete(leads));
         }
 
+        private boolean hasListener() {
+            return listener != Candidate.SILENT;
+        }
+
         /** Runs on the thread of the listener. A leader that does no work must not keep others out. */
-        private void start(Leadership leads) {
+        private void startWork(Leadership leads, Consumer<Leadership> callback) {
+            if (leads.isDeposed()) {
+                return;
+            }
             try {
-                listener.onElected(leads);
+                leads.runInterruptibly(() -> callback.accept(leads));
             } catch (Throwable failure) {
-                client.loop().execute(() -> pause(leads));
+                client.loop().execute(() -> resignForAWhile(leads, new Loss(Loss.Kind.RESIGNED,
+                        "its work has failed to start, so the candidate tries again later")));
                 throw failure;
             }
         }
 
-        private void pause(Leadership failed) {
-            if (failed == current) {
-                resignForAWhile("onElected has failed, so the candidate tries again later");
+        /** Runs on the thread of the listener. Work that cannot pause ends here, before any transfer. */
+        private void pauseWork(Leadership leads, Loss why) {
+            if (leads.isDeposed()) {
+                return;
+            }
+            try {
+                listener.onJeopardy(leads);
+            } catch (Throwable failure) { // Kotlin's listeners also throw checked exceptions
+                leads.cannotPause();
+                Callbacks.report(failure);
+            }
+            if (leads.canPause()) {
+                return;
+            }
+            leads.end(why);
+            if (why.kind() == Loss.Kind.GUARANTEE_ENDED) {
+                client.warn("the %s no longer leads: %s".formatted(Candidacy.this, why.text()));
+                client.loop().execute(() -> resignForAWhile(leads, why));
+            }
+            endWork(leads, why);
+        }
+
+        /** Runs on the thread of the listener. */
+        private void endWork(Leadership leads, Loss why) {
+            if (leads.markDeposed()) {
+                try {
+                    listener.onDeposed(leads, why);
+                } finally {
+                    leads.work().end();
+                }
             }
         }
 
         @Override
         public void resignRequested() {
-            if (!paused && !resigning) {
-                resignForAWhile("its pod has left its workload or lost a label, so another candidate leads");
+            var loss = new Loss(Loss.Kind.RESIGNED,
+                    "its pod has left its workload or lost a label, so another candidate must lead");
+            if (paused || resigning) {
+                return;
+            }
+            interrupt();
+            if (hasListener() || current == null) {
+                resignForAWhile(current, loss);
+            } else {
+                leave(loss, new LockLostException(Candidacy.this.toString(), loss));
             }
         }
 
-        private void resignForAWhile(String why) {
+        private void resignForAWhile(@Nullable Leadership from, Loss why) {
+            if (from != current) {
+                return;
+            }
             paused = true;
-            depose(new Loss(Loss.Kind.RESIGNED, why));
-            queue.add(() -> client.loop().execute(() -> {
+            depose(why);
+            afterWork(() -> {
                 claim.withdraw();
                 client.loop().later(this::resume, PAUSE_NANOS);
-            }));
+            });
+        }
+
+        private void afterWork(Runnable task) {
+            if (lastWork == null) {
+                client.loop().execute(task);
+            } else {
+                Futures.whenDone(lastWork.over, (nothing, never) -> client.loop().execute(task));
+            }
+        }
+
+        private void interrupt() {
+            Leadership leads = current;
+            if (leads != null) {
+                leads.interrupt();
+            }
+        }
+
+        /** The cluster no longer has the grant. */
+        private void lose(Loss why) {
+            interrupt();
+            depose(why);
+            if (lastWork != null) {
+                lastWork.end();
+            }
         }
 
         private void resume() {
@@ -345,7 +441,9 @@ public final class Candidacy implements AutoCloseable {
             current = null;
             leads.end(why);
             elected = new CompletableFuture<>();
-            queue.add(() -> listener.onDeposed(leads, why));
+            if (hasListener()) {
+                queue.add(() -> endWork(leads, why));
+            }
         }
 
         private void transfer(Leadership from, String target, CompletableFuture<Void> done) {
@@ -379,12 +477,18 @@ public final class Candidacy implements AutoCloseable {
                 lost(from.token(), new Loss(Loss.Kind.TRANSFERRED, "it was transferred to " + target));
                 done.complete(null);
             } else {
+                if (from.isDeposed()) {
+                    resignForAWhile(from, new Loss(Loss.Kind.RESIGNED, "its transfer has failed"));
+                }
                 settle();
                 done.completeExceptionally(Client.bare(failure));
             }
         }
 
         private void resign() {
+            if (lastWork != null && !hasListener()) {
+                lastWork.end();
+            }
             if (entered) {
                 leave(new Loss(Loss.Kind.RESIGNED, "the candidate resigned"), null);
             } else {
@@ -399,13 +503,21 @@ public final class Candidacy implements AutoCloseable {
             resigning = true;
             refusal = why;
             depose(loss);
-            queue.add(() -> client.loop().execute(claim::withdraw)); // after onDeposed has returned
+            if (!hasListener() && lastWork != null && !lastWork.over.isDone()) {
+                report(why); // the application may wait for this before it closes the candidacy
+            }
+            afterWork(claim::withdraw);
         }
 
         /** Ends the candidacy. {@code why} is null if it was closed. */
         private void over(@Nullable RuntimeException why) {
             claim.stop();
             session.disown(key, this);
+            report(why);
+            withdrawn.complete(null);
+        }
+
+        private void report(@Nullable RuntimeException why) {
             RuntimeException reported = why != null
                     ? why
                     : new LockLostException(Candidacy.this.toString(),

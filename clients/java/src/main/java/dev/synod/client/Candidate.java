@@ -4,9 +4,13 @@ import java.util.Objects;
 
 /** A candidate for an election, which is not started yet. Instances are immutable. */
 public final class Candidate {
-    private static final LeadershipListener SILENT = new LeadershipListener() {
+    /** Without a listener, the application checks {@link Leadership#isHeld} itself. */
+    static final LeadershipListener SILENT = new LeadershipListener() {
         @Override
         public void onElected(Leadership leadership) {}
+
+        @Override
+        public void onJeopardy(Leadership leadership) {}
 
         @Override
         public void onDeposed(Leadership leadership, Loss why) {}
@@ -33,7 +37,11 @@ public final class Candidate {
         return new Candidate(coordination, election, name, proclaimed);
     }
 
-    /** Starts the candidate without a listener. Use {@link Candidacy#await} to wait for the leadership. */
+    /**
+     * Starts the candidate without a listener. Use {@link Candidacy#await} to wait for the leadership, and
+     * check {@link Leadership#isHeld} before each side effect. The client cannot see when the work ends, so
+     * it keeps the leadership until you close the candidacy or resign.
+     */
     public Candidacy start() {
         return start(SILENT);
     }

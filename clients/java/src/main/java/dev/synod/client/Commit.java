@@ -5,9 +5,7 @@ import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -15,8 +13,6 @@ import java.util.stream.Stream;
  * They all take effect at one revision, or not at all. Use an instance in one thread only.
  */
 public final class Commit {
-    private static final Set<String> WARNED_PLACES = ConcurrentHashMap.newKeySet();
-
     private final Coordination coordination;
     private final CommitRequest.Builder made = CommitRequest.newBuilder();
     private Fences fences;
@@ -27,12 +23,14 @@ public final class Commit {
     }
 
     /**
-     * Adds conditions. A commit can have at most 128. A call without any is probably a mistake, so the client
-     * logs one warning for each place in the program.
+     * Adds conditions. A commit can have at most 128.
+     *
+     * @throws IllegalArgumentException if there is none
      */
     public Commit when(Condition... conditions) {
         if (conditions.length == 0) {
-            warnOfNoCondition();
+            throw new IllegalArgumentException(
+                    "when() has no condition, so it would check nothing; pass one, or leave the call out");
         }
         for (Condition condition : conditions) {
             made.addCompares(condition.proto());
@@ -165,17 +163,6 @@ public final class Commit {
                         (session, request) -> fixed.toBuilder().setSessionId(session).setRequest(request)
                                 .build())
                 .thenApply(answer -> CommitResult.of(answer, coordination.client().own()));
-    }
-
-    private void warnOfNoCondition() {
-        String place = StackWalker.getInstance().walk(frames -> frames
-                .filter(frame -> !frame.getClassName().equals(Commit.class.getName()))
-                .findFirst().map(String::valueOf).orElse("an unknown place"));
-        if (WARNED_PLACES.add(place)) {
-            coordination.client().warn("""
-                    when() at %s has no condition, so it checks nothing; pass at least one, or leave the \
-                    call out""".formatted(place));
-        }
     }
 
     private Commit with(Fences more) {

@@ -11,15 +11,20 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -27,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Connects an application to its Synod sidecar. One instance is enough for an application: any number of
  * threads can use it. It has one {@link Session}, which owns all locks, leaderships and bound keys.
  *
- * <p>Close it last. {@link #close} notifies the listeners of all leaderships and locks, waits for these
- * callbacks and for the tasks of {@link NamedLock#call} and of jobs and shards, and then ends the session,
- * which releases everything in one step.
+ * <p>Close it last. {@link #close} signals all work, and each lock or leadership stays held until its work
+ * has ended.
  */
 public final class Coordination implements AutoCloseable {
     private final Client client;
@@ -42,8 +46,9 @@ public final class Coordination implements AutoCloseable {
     private final Duration connectTimeout;
     private final ReentrantLock renewing = new ReentrantLock();
     private volatile @Nullable Session session;
-    /** A session that was given up still needs the connection while its work stops. */
-    private volatile CompletableFuture<Void> earlierSessions = CompletableFuture.completedFuture(null);
+    /** The sessions that have not ended. One that was given up is still renewed while its work runs. */
+    private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private volatile boolean closed;
 
     private Coordination(
@@ -124,7 +129,6 @@ public final class Coordination implements AutoCloseable {
                                 .formatted(old));
             }
             Session fresh = opened(wanted);
-            earlierSessions = CompletableFuture.allOf(earlierSessions, old.close(false));
             session = fresh;
             return fresh;
         } finally {
@@ -166,10 +170,12 @@ public final class Coordination implements AutoCloseable {
      *
      * @param name the same characters as for a lock; a run holds the lock with this name
      * @param schedule the five fields of a CronJob, a word such as {@code @daily}, or {@code @every 5m}
+     * @throws IllegalArgumentException also if {@code SYNOD_FINISH_SECONDS} is malformed
      */
     public Job job(String name, String schedule) {
         return new Job(new Jobs(streams), JobSpec.newBuilder()
-                .setName(Names.checked("job", name, client.namespace())).setSchedule(schedule).build());
+                .setName(Names.checked("job", name, client.namespace())).setSchedule(schedule).build())
+                .finishWithin(Job.defaultFinish(System.getenv("SYNOD_FINISH_SECONDS")));
     }
 
     /**
@@ -189,11 +195,15 @@ public final class Coordination implements AutoCloseable {
     }
 
     /**
-     * Ends the session, which releases everything that it owns, and closes the connection. The client
-     * notifies its listeners first, as described for this class, and waits at most one TTL for its tasks. If
-     * such a task calls this method, the session ends when the task does. Before all that, runs of jobs get
-     * their {@link Job#finishWithin}, and replicas their {@link Group#finishWithin}. The client still
-     * works during that time. Never throws.
+     * Closes the client. Runs of jobs first get their {@link Job#finishWithin}, and replicas their
+     * {@link Group#finishWithin}; the client still works during that time. It then ends all waits, signals
+     * all work, and waits at most one TTL for it to end. Never throws.
+     *
+     * <p>Work that still runs keeps its lock or leadership, as does a handle that is not closed. The client
+     * renews its session in the background until the last of them ends, and does not keep the JVM alive.
+     *
+     * <p>In a task or a listener, this does not wait. Nor does it wait for a handle, or a candidacy without a
+     * listener, if the calling thread has acquired it or the JVM is exiting.
      */
     @Override
     public void close() {
@@ -212,35 +222,74 @@ public final class Coordination implements AutoCloseable {
         }
     }
 
-    /** Signals all work and closes the client, without a time to finish. Never throws. */
+    /**
+     * Closes the client, and frees all its locks and leaderships at once. Work gets its signal, but may then
+     * run beside the next holder. This is meant for the end of a test, and also works after {@link #close}.
+     * It waits only for the answer of the cluster. Never throws.
+     */
     public void forceClose() {
-        closeNow();
+        CompletableFuture<Void> unused = replicas.leave();
+        boolean isFirst = markClosed();
+        client.loop().execute(() -> {
+            streams.forceClose();
+            keyStreams.forceClose();
+            List.copyOf(sessions).forEach(Session::forceClose);
+        });
+        if (isFirst) {
+            CompletableFuture<Void> unusedEnd = closeSessions(work -> false);
+        }
+        await(disconnected);
     }
 
     private void closeNow() {
+        if (!markClosed()) {
+            return; // for example from a callback for which the first close waits
+        }
+        boolean isInside = streams.isInsideWork() || client.callbacks().isInside()
+                || sessions.stream().anyMatch(Session::isInsideBlock);
+        Thread caller = Thread.currentThread();
+        boolean isExiting = ExitHook.isExiting();
+        CompletableFuture<Void> closing =
+                closeSessions(work -> work.isBlock || !isExiting && !caller.equals(work.thread));
+        if (!isInside) {
+            await(closing);
+        }
+    }
+
+    /** Returns false if the client was closed before. */
+    private boolean markClosed() {
         renewing.lock();
         try {
-            if (closed) {
-                return; // for example from a callback for which the first close waits
-            }
+            boolean isFirst = !closed;
             closed = true;
+            return isFirst;
         } finally {
             renewing.unlock();
         }
+    }
+
+    /**
+     * Ends all sessions, and disconnects after the last of them.
+     *
+     * @return completed when the client has disconnected, or only work remains for which nobody waits
+     */
+    private CompletableFuture<Void> closeSessions(Predicate<Work> expected) {
         replicas.disconnect();
-        Session now = session;
-        boolean isInside = streams.isInsideWork() || now != null && now.isInsideBlock();
-        CompletableFuture<Void> others =
-                CompletableFuture.allOf(earlierSessions, streams.close(), keyStreams.close());
-        CompletableFuture<Void> ended = now == null
-                ? others
-                : CompletableFuture.allOf(others, now.close(!client.callbacks().isInside()));
-        if (!isInside && await(ended)) {
-            disconnect();
-        } else {
-            // Without the connection, the sidecar would release the locks of tasks that still run.
-            Futures.whenDone(ended, (nothing, failure) -> client.callbacks().execute(this::disconnect));
-        }
+        return CompletableFuture.supplyAsync(() -> {
+            List<Closing> all = new ArrayList<>(streams.close());
+            all.addAll(keyStreams.close());
+            List.copyOf(sessions).forEach(each -> all.add(each.close(expected)));
+            return all;
+        }, client.loop()).thenCompose(all -> {
+            Futures.whenDone(Futures.all(all.stream().map(Closing::ended).toList()),
+                    (nothing, never) -> client.callbacks().execute(this::disconnect));
+            return Futures.all(all.stream().map(Closing::awaited).toList()).thenCompose(nothing -> {
+                client.link().endServices();
+                return all.stream().allMatch(each -> each.ended().isDone())
+                        ? disconnected
+                        : CompletableFuture.completedFuture(null);
+            });
+        });
     }
 
     Client client() {
@@ -265,30 +314,35 @@ public final class Coordination implements AutoCloseable {
     }
 
     private Session opened(Session.Settings wanted) {
-        return Client.awaitBriefly(Session.open(client, wanted, Times.nanos(connectTimeout)), false);
+        Session fresh = Client.awaitBriefly(Session.open(client, wanted, Times.nanos(connectTimeout)), false);
+        sessions.add(fresh);
+        Futures.whenDone(fresh.whenEnded(), (nothing, never) -> sessions.remove(fresh));
+        return fresh;
     }
 
-    /** Returns false if the thread was interrupted. Each step of the ending has its own time limit. */
-    private static boolean await(CompletableFuture<Void> ended) {
+    /** An interrupt ends the wait, and stays set. Each step of the ending has its own time limit. */
+    private static void await(CompletableFuture<Void> ended) {
         try {
             Client.await(ended.copy());
-            return true;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return false;
         }
     }
 
     private void disconnect() {
-        client.link().close();
-        client.loop().close();
-        client.callbacks().close();
+        try {
+            client.link().close();
+            client.loop().close();
+            client.callbacks().close();
+        } finally {
+            disconnected.complete(null);
+        }
     }
 
     /** The settings of a {@link Coordination}. Use an instance in one thread only. */
     public static final class Builder {
         private String endpoint = environment("SYNOD_ENDPOINT", "127.0.0.1:7400");
-        private String namespace = environment("SYNOD_NAMESPACE", "default");
+        private String namespace = Objects.requireNonNullElse(System.getenv("SYNOD_NAMESPACE"), "default");
         private @Nullable Path tokenFile;
         private @Nullable ManagedChannel channel;
         private Duration ttl = Duration.ofSeconds(10);
@@ -300,6 +354,7 @@ public final class Coordination implements AutoCloseable {
         private boolean withSession = true;
         private Time time = Time.SYSTEM;
         private @Nullable AgentStartup startup;
+        private Consumer<Coordination> onCreated = created -> {};
 
         private Builder() {
             String file = environment("SYNOD_TOKEN_FILE", "");
@@ -398,6 +453,12 @@ public final class Coordination implements AutoCloseable {
             return this;
         }
 
+        /** Calls {@code listener} with each client of this builder, so that a test kit can close it later. */
+        public Builder onCreated(Consumer<Coordination> listener) {
+            onCreated = onCreated.andThen(listener);
+            return this;
+        }
+
         Builder startup(AgentStartup other) {
             startup = other;
             return this;
@@ -451,7 +512,9 @@ public final class Coordination implements AutoCloseable {
                     withSession ? new Session.Settings(ttl, grace, identity, Map.copyOf(labels)) : null;
             var streams = new HoldStreams(client, new HoldStreams.Settings(endpoints, channel == null, token,
                     Times.nanos(ttl), identity, Times.nanos(connectTimeout)));
-            return new Coordination(client, streams, settings, connectTimeout);
+            var made = new Coordination(client, streams, settings, connectTimeout);
+            onCreated.accept(made);
+            return made;
         }
 
         /** Returns a supplier for each endpoint, which the client calls when it changes to that endpoint. */

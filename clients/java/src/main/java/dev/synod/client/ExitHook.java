@@ -9,6 +9,16 @@ final class ExitHook {
         Runtime.getRuntime().addShutdownHook(thread);
     }
 
+    /** Returns whether the JVM is shutting down. */
+    static boolean isExiting() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(new Thread(() -> {}));
+            return false;
+        } catch (IllegalStateException shuttingDown) {
+            return true;
+        }
+    }
+
     void remove() {
         try {
             Runtime.getRuntime().removeShutdownHook(thread);

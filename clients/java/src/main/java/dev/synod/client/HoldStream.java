@@ -1,40 +1,33 @@
 package dev.synod.client;
 
-import dev.synod.api.ClaimCalls;
 import dev.synod.api.SessionClock;
-import dev.synod.claim.Disconnect;
 import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.SessionServiceGrpc;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ClientCall;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of {@code Hold}, which is one session. When it ends, its holds are lost, and the session is
- * closed after their work. It has its own connection, because the sidecar ends the session soon after that is
- * closed, and the {@link Link} closes a connection when its session moves. Runs on the loop.
+ * One stream of {@code Hold}, which is one session. When it ends, its holds are lost. A {@link Resumption}
+ * then keeps their locks, and the session is closed after their work. The stream has its own connection,
+ * because the {@link Link} closes a connection when its session moves. Runs on the loop.
  */
-final class HoldStream extends ClientCall.Listener<HoldResponse> {
-    static final Loss CLOSED = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
+final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resumption.Holder {
     /** For {@link #tooOld}. */
     static final String GROUPS = "groups; upgrade it to 0.8.0";
 
@@ -50,16 +43,14 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
 
     private final Client client;
     private final HoldStreams.Settings settings;
+    private final int endpoint;
     private final ManagedChannel connection;
     private final ClientCall<HoldRequest, HoldResponse> call;
     private final SessionClock clock;
-    private final StreamSocket socket;
-    private final Disconnect disconnect;
     private final Map<Long, StreamHold> holds = new ConcurrentHashMap<>();
     private volatile Session.StateSnapshot standing;
     private HoldResponse.@Nullable Opened opened;
-    /** The error with which the call has ended. The holds get it when {@link #disconnect} has decided. */
-    private @Nullable CoordinationException closedBy;
+    private @Nullable Resumption resumption;
     private Runnable cancelExpiry = () -> {};
     private long lastId;
     /** Counted in pings, so that a pause of this process is not mistaken for a silent sidecar. */
@@ -68,20 +59,16 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     private boolean over;
     private boolean retiring;
 
-    HoldStream(Client client, HoldStreams.Settings settings, ManagedChannel connection) {
+    HoldStream(Client client, HoldStreams.Settings settings, int endpoint) {
         this.client = client;
         this.settings = settings;
-        this.connection = connection;
+        this.endpoint = endpoint;
+        connection = settings.endpoints().get(endpoint).get();
         ttlNanos = settings.ttlNanos();
         long now = client.time().nanos();
         clock = new SessionClock(Attachment.marginNanos(ttlNanos), now, client.time().wallMillis());
         standing = new Session.StateSnapshot(SessionState.ACTIVE, now, clock.wallAheadNanos());
-        socket = new StreamSocket(client, this::disconnected);
-        disconnect = Disconnect.ofHolds(socket);
-        Bearer token = settings.token();
-        Channel channel = token == null ? connection : ClientInterceptors.intercept(connection, token);
-        call = channel.newCall(HoldServiceGrpc.getHoldMethod(),
-                CallOptions.DEFAULT.withExecutor(Runnable::run));
+        call = settings.newCall(connection);
     }
 
     void start() {
@@ -104,6 +91,11 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         return holds.values().stream().anyMatch(StreamHold::isInside);
     }
 
+    /** Returns the runs and shards whose work has not ended. Any thread may call this. */
+    Stream<StreamHold> withWork() {
+        return holds.values().stream().filter(StreamHold::hasWork);
+    }
+
     void add(StreamHold hold) {
         hold.id = ++lastId;
         holds.put(hold.id, hold);
@@ -117,7 +109,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         }
         Optional<String> lacking = lackingFeature(session, hold.request);
         if (lacking.isPresent()) {
-            fail(hold, tooOld(lacking.get()), CLOSED);
+            fail(hold, tooOld(lacking.get()), Loss.CLIENT_CLOSED);
             return;
         }
         hold.session = session;
@@ -150,8 +142,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
             return;
         }
         hold.dropped = true;
+        hold.endWork();
         if (hold.ended.isDone() || !hold.asked.isDone()) {
-            fail(hold, HoldStreams.clientClosed(), CLOSED); // nobody waits for this error
+            fail(hold, HoldStreams.clientClosed(), Loss.CLIENT_CLOSED); // nobody waits for this error
             return;
         }
         send(HoldRequest.newBuilder().setDrop(hold.report()));
@@ -166,7 +159,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         for (StreamHold hold : holds.values().stream().filter(StreamHold::isRun).toList()) {
             hold.granted.completeExceptionally(HoldStreams.clientClosed());
             if (hold.isGranted()) {
-                runs.add(hold.finish(CLOSED));
+                runs.add(hold.finish(Loss.CLIENT_CLOSED));
             } else {
                 drop(hold);
             }
@@ -181,19 +174,34 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     }
 
     /** Ends the waits, and signals the work. The session lasts until the sidecar has stored all outcomes. */
-    void close() {
+    Closing close() {
         closing = true;
         for (StreamHold hold : List.copyOf(holds.values())) {
             hold.granted.completeExceptionally(HoldStreams.clientClosed());
-            hold.interrupt(CLOSED);
+            hold.interrupt(Loss.CLIENT_CLOSED);
             if (hold.isKey()) { // the end of the session deletes all keys in one step
                 hold.dropped = true;
-                fail(hold, HoldStreams.clientClosed(), CLOSED);
+                fail(hold, HoldStreams.clientClosed(), Loss.CLIENT_CLOSED);
             } else if (hold.dropped) {
                 client.loop().later(() -> remove(hold), client.callNanos());
             } else if (!hold.isGranted()) {
                 drop(hold);
             }
+        }
+        retireIfIdle();
+        List<CompletableFuture<Void>> work = withWork().map(hold -> hold.workEnded).toList();
+        return Closing.of(work, work, ttlNanos, retired);
+    }
+
+    /** Signals the work, and closes the session at once. */
+    void forceClose() {
+        closing = true;
+        over = true;
+        for (StreamHold hold : List.copyOf(holds.values())) {
+            hold.dropped = true;
+            hold.noteFreed();
+            fail(hold, HoldStreams.clientClosed(), Loss.CLIENT_CLOSED);
+            hold.endWork();
         }
         retireIfIdle();
     }
@@ -204,7 +212,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
             answered.complete(null);
             HoldRequest.Open.Builder open = HoldRequest.Open.newBuilder().setTtl(Times.proto(ttlNanos))
                     .setIdentity(settings.identity()).setNamespace(client.namespace());
-            ClientSocket named = socket.name(call.getAttributes(), disconnect);
+            ClientSocket named = client.link().socket(call.getAttributes());
             send(HoldRequest.newBuilder().setOpen(named == null ? open : open.setSocket(named)));
         });
     }
@@ -217,24 +225,43 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     @Override
     public void onClose(Status status, Metadata trailers) {
         client.loop().execute(() -> {
-            RuntimeException failure = status.asRuntimeException(trailers);
-            CoordinationException why = Failures.of(failure, "Hold", false);
+            CoordinationException why = Failures.of(status.asRuntimeException(trailers), "Hold", false);
             if (over || opened == null) {
                 end(why);
                 return;
             }
+            if (why.status() != Status.Code.UNAVAILABLE) {
+                endGuarantee(); // the sidecar may have closed the session
+            }
             // The error may concern one hold. The next stream shows whether it lasts.
-            closedBy = new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
-                    String.valueOf(why.getMessage()));
-            disconnect.streamEnded(ClaimCalls.error(failure));
+            end(new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),
+                    String.valueOf(why.getMessage())));
         });
     }
 
-    private void disconnected(boolean keepsGuarantee) {
-        if (keepsGuarantee && !over) {
-            holds.values().forEach(StreamHold::disconnect);
-        }
-        end(Objects.requireNonNull(closedBy));
+    @Override
+    public List<Long> keptTokens() {
+        return withWork().map(hold -> hold.granted.join().getFencingToken()).toList();
+    }
+
+    @Override
+    public void renewed(HoldResponse.Pong pong) {
+        check(); // first, so that a late pong cannot revive a hold
+        clock.answered(pong.getSequence(), dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE,
+                pong.getGuaranteedFor());
+        check();
+    }
+
+    @Override
+    public void expired() {
+        endGuarantee();
+        holds.values().forEach(StreamHold::noteFreed);
+    }
+
+    /** Unlike {@link #check}, this leaves the signal, and its reason, to the caller. */
+    private void endGuarantee() {
+        clock.endBy(client.time().nanos());
+        publish();
     }
 
     private void heard(HoldResponse message) {
@@ -249,16 +276,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
                 ping();
                 List.copyOf(holds.values()).forEach(this::ask);
             }
-            case PONG -> {
-                if (message.getPong().getSocketDiffers()) {
-                    disconnect.socketDiffers();
-                }
-                check(); // first, so that a late pong cannot revive a hold
-                clock.answered(message.getPong().getSequence(),
-                        dev.synod.coordination.v1.SessionState.SESSION_STATE_ACTIVE,
-                        message.getPong().getGuaranteedFor());
-                check();
-            }
+            case PONG -> renewed(message.getPong());
             case GRANTED -> {
                 StreamHold hold = holds.get(message.getGranted().getId());
                 if (hold != null) {
@@ -280,6 +298,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
             return;
         }
         hold.endReason = last.getReason();
+        hold.noteFreed();
         if (last.getReason().equals("DROPPED")) {
             hold.ended.complete(Optional.empty());
             remove(hold);
@@ -322,8 +341,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
     /** Publishes the guarantee. With one, it hands grants out; without one, all holds are lost. */
     private void check() {
         clock.compare(client.time().nanos(), client.time().wallMillis());
-        standing = new Session.StateSnapshot(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
-                clock.wallAheadNanos());
+        publish();
         cancelExpiry.run();
         long leftNanos = leftNanos();
         if (leftNanos > 0) {
@@ -335,15 +353,20 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         }
     }
 
+    private void publish() {
+        standing = new Session.StateSnapshot(SessionState.ACTIVE, clock.guaranteedUntilNanos(),
+                clock.wallAheadNanos());
+    }
+
     private void handOut(StreamHold hold) {
         HoldResponse.Granted grant = hold.grant;
-        if (grant != null && !hold.granted.isDone() && !hold.dropped && closedBy == null && leftNanos() > 0) {
-            hold.granted.complete(grant);
+        if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
+            hold.handOut(grant);
         }
     }
 
     private void send(HoldRequest.Builder request) {
-        if (!over && closedBy == null) {
+        if (!over) {
             call.sendMessage(request.build());
         }
     }
@@ -364,6 +387,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         holds.remove(hold.id);
         hold.removed.complete(null);
         retireIfIdle();
+        if (resumption != null) {
+            resumption.ping();
+        }
     }
 
     private void end(CoordinationException why) {
@@ -374,6 +400,17 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
                 fail(hold, why.status() == Status.Code.UNIMPLEMENTED ? withoutService(hold) : why, loss);
             }
             retireIfIdle();
+            resume();
+        }
+    }
+
+    /** The connection stays open, because the sidecar would treat the end of a Unix socket as a death. */
+    private void resume() {
+        HoldResponse.Opened session = opened;
+        if (session != null && !session.getSecret().isEmpty() && withWork().findAny().isPresent()) {
+            call.cancel("the client resumes the session in another stream", null);
+            resumption = new Resumption(client, settings, endpoint, session, clock, this);
+            resumption.start();
         }
     }
 
@@ -386,8 +423,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> {
         over = true;
         cancelExpiry.run();
         call.cancel("the client closed the session", null);
-        if (settings.ownsChannels()) {
-            connection.shutdownNow();
+        settings.disconnect(connection);
+        if (resumption != null) {
+            resumption.close();
         }
         long key = opened == null ? 0 : opened.getSessionId();
         if (key == 0) {

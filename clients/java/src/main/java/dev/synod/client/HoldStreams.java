@@ -2,6 +2,12 @@ package dev.synod.client;
 
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.HoldServiceGrpc;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -10,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +39,19 @@ final class HoldStreams {
 
     /** The settings of the client; {@code ownsChannels} is false for a channel of the application. */
     record Settings(List<Supplier<ManagedChannel>> endpoints, boolean ownsChannels, @Nullable Bearer token,
-            long ttlNanos, String identity, long connectNanos) {}
+            long ttlNanos, String identity, long connectNanos) {
+        ClientCall<HoldRequest, HoldResponse> newCall(ManagedChannel connection) {
+            Channel channel = token == null ? connection : ClientInterceptors.intercept(connection, token);
+            return channel.newCall(HoldServiceGrpc.getHoldMethod(),
+                    CallOptions.DEFAULT.withExecutor(Runnable::run));
+        }
+
+        void disconnect(ManagedChannel connection) {
+            if (ownsChannels) {
+                connection.shutdownNow();
+            }
+        }
+    }
 
     HoldStreams(Client client, Settings settings) {
         this.client = client;
@@ -57,7 +76,7 @@ final class HoldStreams {
         HoldStream stream = current;
         if (stream == null || stream.isOver()) {
             endpoint = (endpoint + 1) % settings.endpoints.size();
-            var next = new HoldStream(client, settings, settings.endpoints.get(endpoint).get());
+            var next = new HoldStream(client, settings, endpoint);
             streams.add(next);
             Futures.whenDone(next.answered, (nothing, never) -> reached = true);
             Futures.whenDone(next.guaranteed, (nothing, never) -> outageLogged.set(false));
@@ -109,6 +128,12 @@ final class HoldStreams {
         return settings.ttlNanos + client.callNanos();
     }
 
+    /** Whether work runs under a run of this job that {@code which} accepts. */
+    boolean hasRun(String job, Predicate<StreamHold> which) {
+        return streams.stream().flatMap(HoldStream::withWork)
+                .anyMatch(hold -> hold.isRun() && hold.name().equals(job) && which.test(hold));
+    }
+
     /** Whether a run may continue after a close. */
     boolean hasRunToFinish() {
         return streams.stream().anyMatch(HoldStream::hasRunToFinish);
@@ -126,14 +151,15 @@ final class HoldStreams {
         return finished.exceptionally(clientClosed -> null);
     }
 
-    /** Ends all waits and signals all work. The future is completed when their sessions are closed. */
-    CompletableFuture<Void> close() {
+    /** Ends all waits and signals all work. Call on the loop. */
+    List<Closing> close() {
         closed = true;
-        return CompletableFuture.supplyAsync(() -> {
-            List<HoldStream> open = List.copyOf(streams);
-            open.forEach(HoldStream::close);
-            return CompletableFuture
-                    .allOf(open.stream().map(each -> each.retired).toArray(CompletableFuture<?>[]::new));
-        }, client.loop()).thenCompose(all -> all);
+        return List.copyOf(streams).stream().map(HoldStream::close).toList();
+    }
+
+    /** Closes all sessions without waiting for their work. Call on the loop. */
+    void forceClose() {
+        closed = true;
+        List.copyOf(streams).forEach(HoldStream::forceClose);
     }
 }

@@ -4,18 +4,35 @@ import dev.synod.coordination.v1.JobSpec;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Work that runs on one of all replicas, at most once for each planned time. The sidecar keeps the schedule,
  * and checks the settings when they are first used. This class is immutable.
  */
 public final class Job {
+    private static final long FINISH_SECONDS_DEFAULT = 25;
+    private static final Duration FINISH_MAX = Duration.ofDays(1);
+
     private final Jobs jobs;
     private final JobSpec spec;
 
     Job(Jobs jobs, JobSpec spec) {
         this.jobs = jobs;
         this.spec = spec;
+    }
+
+    /** Returns the default of {@link #finishWithin} for this value of {@code SYNOD_FINISH_SECONDS}. */
+    static Duration defaultFinish(@Nullable String seconds) {
+        if (seconds == null || seconds.isEmpty()) {
+            return Duration.ofSeconds(FINISH_SECONDS_DEFAULT);
+        }
+        if (!seconds.matches("[0-9]{1,18}") || Long.parseLong(seconds) > FINISH_MAX.toSeconds()) {
+            throw new IllegalArgumentException(
+                    "SYNOD_FINISH_SECONDS is \"%s\"; allowed: whole seconds, 0 to %s"
+                            .formatted(seconds, FINISH_MAX.toSeconds()));
+        }
+        return Duration.ofSeconds(Long.parseLong(seconds));
     }
 
     /** Returns this job with a time zone for its schedule, such as Europe/Berlin. The default is UTC. */
@@ -45,12 +62,13 @@ public final class Job {
 
     /**
      * Returns this job with a time for which a run may continue when the job or its client is closed, or the
-     * JVM shuts down. Only then is the task interrupted. The default is zero.
+     * JVM shuts down. Only then is the task interrupted. The default is {@code SYNOD_FINISH_SECONDS}, which
+     * follows from the grace period of the pod, or else 25 s.
      *
      * @throws IllegalArgumentException unless it is between zero and 24 hours
      */
     public Job finishWithin(Duration atMost) {
-        if (atMost.isNegative() || atMost.compareTo(Duration.ofDays(1)) > 0) {
+        if (atMost.isNegative() || atMost.compareTo(FINISH_MAX) > 0) {
             throw new IllegalArgumentException(
                     "the time to finish is %s s; allowed: 0 to 24 hours".formatted(atMost.toSeconds()));
         }
@@ -75,7 +93,8 @@ public final class Job {
      * their own scheduler. An interrupt is passed on to the task, after {@link #finishWithin}.
      *
      * @return false if no run is due, or another client has it
-     * @throws LockLostException if the run was lost before the task returned
+     * @throws LockLostException if the run had its signal before the task returned, unless the task has
+     *     called {@link Run#markFinished}
      */
     public <X extends Exception> boolean runDue(JobTask<X> task) throws X, InterruptedException {
         Objects.requireNonNull(task, "the task is null");

@@ -1,8 +1,8 @@
 package dev.synod.client;
 
 /**
- * The work of a {@link Job}. A run has succeeded if the task returns, and failed if it throws. If it throws
- * after an interrupt or a loss, the run is lost.
+ * The work of a {@link Job}. A run has succeeded if the task returns, and failed if it throws. If it ends
+ * after its signal, the run is lost, unless the task has called {@link Run#markFinished} and returns.
  *
  * @param <X> the exception that the work may throw
  */

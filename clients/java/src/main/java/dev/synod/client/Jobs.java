@@ -50,7 +50,10 @@ final class Jobs {
         for (var backoff = new Backoff();;) {
             long leftNanos = connectNanos - (client.time().nanos() - beganNanos);
             try {
-                return Optional.of(awaitGrant(ask(spec, once), once ? leftNanos : Long.MAX_VALUE));
+                Optional<Run> run = unlessOverlapping(spec, once, once ? leftNanos : Long.MAX_VALUE);
+                if (run.isPresent() || once) {
+                    return run;
+                }
             } catch (CoordinationException failure) {
                 if (failure.reason() == ErrorReason.ERROR_REASON_JOB_NOT_DUE) {
                     return Optional.empty();
@@ -71,6 +74,22 @@ final class Jobs {
             }
             TimeUnit.NANOSECONDS.sleep(backoff.nanos(ThreadLocalRandom.current().nextLong()));
         }
+    }
+
+    /** After a forced stop or the end of a session, the cluster no longer keeps two runs apart. */
+    private Optional<Run> unlessOverlapping(JobSpec spec, boolean once, long limitNanos)
+            throws InterruptedException {
+        if (!streams.isClosed() && streams.hasRun(spec.getName(), earlier -> earlier.lost.isDone()
+                && earlier.isRunning())) {
+            return Optional.empty();
+        }
+        StreamHold hold = ask(spec, once);
+        Run run = awaitGrant(hold, limitNanos);
+        if (streams.hasRun(spec.getName(), earlier -> earlier != hold && earlier.isRunning())) {
+            hold.end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
+            return Optional.empty();
+        }
+        return Optional.of(run);
     }
 
     private static Run awaitGrant(StreamHold hold, long limitNanos) throws InterruptedException {
@@ -104,7 +123,7 @@ final class Jobs {
         client.link().track(hold.asked);
         client.loop().execute(() -> {
             if (streams.isClosed()) {
-                hold.fail(HoldStreams.clientClosed(), HoldStream.CLOSED);
+                hold.fail(HoldStreams.clientClosed(), Loss.CLIENT_CLOSED);
             } else {
                 hold.enter(streams.stream());
             }

@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +14,18 @@ public final class Leadership {
     private final long token;
     private volatile @Nullable Loss loss;
     private volatile boolean inJeopardy;
+    private volatile boolean canPause = true;
+    private final Work work;
+    private final AtomicBoolean isDeposed = new AtomicBoolean();
+    private final Object interruptLock = new Object();
+    /** The thread of a callback that starts the work. */
+    private @Nullable Thread starting;
+    private boolean isInterrupted;
 
-    Leadership(Candidacy candidacy, long token) {
+    Leadership(Candidacy candidacy, Work work) {
         this.candidacy = candidacy;
-        this.token = token;
+        this.work = work;
+        token = work.token;
     }
 
     /**
@@ -76,7 +85,8 @@ public final class Leadership {
      * Transfers the leadership to another candidate. The client first calls
      * {@link LeadershipListener#onJeopardy}, and after the transfer {@link LeadershipListener#onDeposed};
      * this candidate is then the last in the queue. If the transfer fails, the client calls
-     * {@link LeadershipListener#onRestored}.
+     * {@link LeadershipListener#onRestored}. A listener that cannot pause is deposed before the transfer, and
+     * campaigns again if that fails.
      *
      * @param otherCandidate the name of the candidate; if several have this name, the one that has waited
      *     longest
@@ -102,10 +112,64 @@ public final class Leadership {
 
     void setInJeopardy(boolean jeopardy) {
         inJeopardy = jeopardy;
+        synchronized (interruptLock) {
+            isInterrupted &= jeopardy;
+        }
+    }
+
+    Work work() {
+        return work;
+    }
+
+    void cannotPause() {
+        canPause = false;
+    }
+
+    boolean canPause() {
+        return canPause;
+    }
+
+    /** Returns true once, for the one call of {@link LeadershipListener#onDeposed}. */
+    boolean markDeposed() {
+        return isDeposed.compareAndSet(false, true);
+    }
+
+    boolean isDeposed() {
+        return isDeposed.get();
+    }
+
+    /** Runs a callback that starts the work. It may do the work itself, and then delays all other signals. */
+    void runInterruptibly(Runnable callback) {
+        synchronized (interruptLock) {
+            starting = Thread.currentThread();
+            if (isInterrupted) {
+                starting.interrupt();
+            }
+        }
+        try {
+            callback.run();
+        } finally {
+            synchronized (interruptLock) {
+                starting = null;
+            }
+            Thread.interrupted(); // it is not meant for the next callback
+        }
+    }
+
+    void interrupt() {
+        synchronized (interruptLock) {
+            isInterrupted = true;
+            if (starting != null) {
+                starting.interrupt();
+            }
+        }
     }
 
     void end(Loss why) {
-        loss = why;
+        if (loss == null) {
+            loss = why;
+        }
+        work.signal();
     }
 
     boolean isOver() {

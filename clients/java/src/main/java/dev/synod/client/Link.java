@@ -20,8 +20,11 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -55,6 +58,8 @@ final class Link implements AutoCloseable {
     private final Loop loop;
     private final Time time;
     private final OpenCalls open = new OpenCalls();
+    private final OpenCalls services = new OpenCalls();
+    private final Witnesses witnesses = new Witnesses();
     private volatile Startup startup = new Startup(AgentStartup.OVER);
     private int endpoint;
     private volatile Connection current;
@@ -62,8 +67,8 @@ final class Link implements AutoCloseable {
     private @Nullable Connection left;
     /**
      * The connection over which the session was last attached. It stays open until the session is attached
-     * elsewhere, however many endpoints are tried: a sidecar whose client closes the connection soon ends the
-     * session.
+     * elsewhere, however many endpoints are tried: a sidecar whose client closes its Unix socket soon ends
+     * the session.
      */
     private @Nullable Connection home;
     private boolean closed;
@@ -128,15 +133,19 @@ final class Link implements AutoCloseable {
 
     /**
      * Returns the socket of a call, which the sidecar watches to notice the end of this process. Returns null
-     * for a channel of the application, which may close its connection while this process holds locks, for
-     * example after a keep-alive timeout.
+     * for a channel of the application, which may close its connection while this process holds locks, and
+     * for TCP without a witness.
      */
     @Nullable
     ClientSocket socket(Attributes call) {
-        return ownsChannels
-                ? ClientSockets.of(call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
-                        call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
-                : null;
+        SocketAddress local = call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
+        ClientSocket socket =
+                ownsChannels ? ClientSockets.of(local, call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)) : null;
+        if (socket == null || !(local instanceof InetSocketAddress tcp)) {
+            return socket;
+        }
+        OptionalInt witness = witnesses.port(tcp.getAddress());
+        return witness.isEmpty() ? null : socket.toBuilder().setWitnessPort(witness.getAsInt()).build();
     }
 
     /** Returns whether the session was last attached over {@code channel}. */
@@ -147,10 +156,6 @@ final class Link implements AutoCloseable {
     /** Returns whether a sidecar has accepted the connection. */
     boolean isConnected() {
         return current.managed.getState(false) == ConnectivityState.READY;
-    }
-
-    boolean isClosed() {
-        return open.isEnded();
     }
 
     /** Returns whether there is another endpoint. */
@@ -294,9 +299,22 @@ final class Link implements AutoCloseable {
         }
     }
 
-    /** Ensures that {@code result} is completed when the client is closed. */
+    /** Ensures that {@code result} is completed when the client disconnects, which is after its last work. */
     void track(CompletableFuture<?> result) {
         open.add(result);
+    }
+
+    /** Ensures that a watch, a job or the like ends with the close of the client, even if work remains. */
+    void trackService(CompletableFuture<?> ended) {
+        services.add(ended);
+    }
+
+    void endServices() {
+        services.end(Link::clientClosed);
+    }
+
+    boolean servicesHaveEnded() {
+        return services.isEnded();
     }
 
     private static CoordinationException clientClosed() {
@@ -345,7 +363,9 @@ final class Link implements AutoCloseable {
     @Override
     public void close() {
         startup.close();
+        endServices();
         open.end(Link::clientClosed);
+        witnesses.close();
         ManagedChannel managed;
         synchronized (this) {
             closed = true;

@@ -156,30 +156,23 @@ final class LockClaim implements Owned, ClaimOwner {
 
     /** Closes a handle. The last one releases the lock, unless another request of this owner needs it. */
     CompletableFuture<Void> close(LockHandle handle) {
-        release(List.of(handle));
-        return released;
-    }
-
-    private void release(List<LockHandle> unused) {
-        if (grant != null && grant.handles.removeAll(unused) && grant.handles.isEmpty()) {
+        if (grant != null && grant.handles.remove(handle) && grant.handles.isEmpty()) {
             grant = null;
             if (asking == null) {
                 released = new CompletableFuture<>();
             }
             claim.release();
         }
+        handle.work().end();
+        return released;
     }
 
     // From the session.
 
     @Override
     public void sessionStands(SessionState state) {
-        Grant held = grant;
-        if (state == SessionState.JEOPARDY && held != null && held.loss == null) {
-            notifyHandles(Loss.GUARANTEE_ENDED);
-            // If the session still exists, the lock keeps others out while the work stops.
-            List<LockHandle> lost = List.copyOf(held.handles);
-            client.loop().later(() -> release(lost), session.ttl().toNanos());
+        if (state == SessionState.JEOPARDY) {
+            notifyHandles(Loss.GUARANTEE_ENDED); // if the session still exists, the lock keeps others out
         }
     }
 
@@ -189,14 +182,25 @@ final class LockClaim implements Owned, ClaimOwner {
     }
 
     @Override
+    public void sessionEnding(Loss loss) {
+        notifyHandles(loss);
+        failRequests();
+    }
+
+    @Override
     public void sessionEnded(Loss loss) {
         claim.stop();
         lose(loss);
         released.complete(null);
+        failRequests();
+    }
+
+    private void failRequests() {
         if (asking != null) {
             asking.result.completeExceptionally(session.expired(true));
         }
         waiting.forEach(wanted -> wanted.result.completeExceptionally(session.expired(false)));
+        waiting.clear();
     }
 
     @Override
@@ -207,8 +211,7 @@ final class LockClaim implements Owned, ClaimOwner {
         claim.lost(token);
     }
 
-    @Override
-    public List<LockHandle> handles() {
+    private List<LockHandle> handles() {
         return grant == null ? List.of() : grant.handles;
     }
 
@@ -301,6 +304,7 @@ final class LockClaim implements Owned, ClaimOwner {
 
     private void lose(Loss loss) {
         notifyHandles(loss);
+        handles().forEach(handle -> handle.work().end());
         grant = null;
     }
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A lock that this client holds. It belongs to the code that has the handle, not to a thread. A lost lock
  * stays lost, even if the session recovers: close the handle and acquire the lock again. The client keeps
- * others out until the handle is closed, but at most for one TTL after the loss.
+ * others out until the handle is closed, even if the client is closed first.
  *
  * <p>All methods may be called on any thread.
  */
@@ -24,6 +23,7 @@ public final class LockHandle implements AutoCloseable {
     private final LockClaim claim;
     private final LockClaim.Grant grant;
     private final Callbacks.Queue queue;
+    private final Work work;
     private final ReentrantLock lock = new ReentrantLock();
     private final List<Consumer<Loss>> listeners = new ArrayList<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
@@ -34,6 +34,7 @@ public final class LockHandle implements AutoCloseable {
         this.claim = claim;
         this.grant = grant;
         queue = claim.client().callbacks().newQueue();
+        work = claim.session().begin(Work.Kind.LOCK, claim.name(), grant.token);
     }
 
     /**
@@ -109,36 +110,28 @@ public final class LockHandle implements AutoCloseable {
 
     /**
      * Declares that the calling thread works under this lock until the handle is closed.
-     * {@link Coordination#close} then waits for that, at most for one TTL.
+     * {@link Coordination#close} then waits for that even while the JVM exits, at most for one TTL.
      */
     public LockHandle asBlock() {
-        claim.session().addBlock(this);
+        work.thread = Thread.currentThread();
+        work.isBlock = true;
         return this;
     }
 
     /** Declares that the work of {@link #asBlock} has left its thread, which may now wait for it. */
     public void detachBlock() {
-        claim.session().detachBlock(this);
+        work.thread = null;
     }
 
-    /**
-     * Stops the work under this handle, for example because a part of it has failed. The handle counts as
-     * lost at once, and its listeners are called. The lock is released when they have returned and the handle
-     * is closed, and at the latest after one TTL. This method does not wait.
-     *
-     * @param reason the text of the {@link Loss}
-     */
+    /** The same as {@link #signal(String)}. */
     public void revoke(String reason) {
-        Objects.requireNonNull(reason, "the reason is null");
         signal(reason);
-        Future<?> limit = claim.client().loop().schedule(this::release, claim.session().ttl().toNanos());
-        Futures.whenDone(released, (nothing, failure) -> limit.cancel(false));
     }
 
     /**
      * Tells the work under this handle to stop, for example because a part of it has failed. The handle
      * counts as lost at once, and its listeners are called. The lock stays held until they have returned and
-     * the handle is closed. This method does not wait.
+     * the handle is closed. After one TTL, the client reports the work as stuck. This method does not wait.
      *
      * @param reason the text of the {@link Loss}
      */
@@ -213,8 +206,14 @@ public final class LockHandle implements AutoCloseable {
                 claim.close(this), (nothing, failure) -> released.complete(null)));
     }
 
-    CompletableFuture<Void> whenReleased() {
-        return released;
+    Work work() {
+        return work;
+    }
+
+    /** Notes that the current thread has acquired the lock, and will probably release it. */
+    LockHandle acquiredHere() {
+        work.thread = Thread.currentThread();
+        return this;
     }
 
     private @Nullable Loss loss() {
@@ -247,9 +246,10 @@ public final class LockHandle implements AutoCloseable {
         } finally {
             lock.unlock();
         }
+        work.signal();
     }
 
-    boolean isClosed() {
+    private boolean isClosed() {
         lock.lock();
         try {
             return closed;

@@ -23,6 +23,14 @@ public final class LockSet implements AutoCloseable {
         first = signalled;
         handles.stream().skip(1).forEach(handle -> handle.onLost(loss -> signalled.signal(
                 new Loss(loss.kind(), "%s (the lock %s)".formatted(loss.text(), handle.name())))));
+        Futures.whenDone(signalled.work().signalled,
+                (nothing, never) -> this.handles.forEach(handle -> handle.work().signal()));
+    }
+
+    /** See {@link LockHandle#acquiredHere}. */
+    LockSet acquiredHere() {
+        handles.forEach(LockHandle::acquiredHere);
+        return this;
     }
 
     /** Returns the names of the locks, sorted. */

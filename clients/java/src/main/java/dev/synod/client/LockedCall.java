@@ -23,14 +23,13 @@ final class LockedCall {
             // The lock must not be released while the task still runs.
             handle.signal("its task was cancelled");
             Outcome<R> cancelled = ended.join();
-            handle.revoke("its task was cancelled");
             throw TaskWrites.explained(interrupted,
                     cancelled.lost == null ? cancelled.failure : cancelled.lost);
         } catch (ExecutionException never) {
             throw new IllegalStateException(never);
         }
         if (outcome.lost != null || outcome.failure != null) {
-            handle.revoke("its task has failed"); // work that the task has started may still run
+            handle.signal("its task has failed"); // work that the task has started may still run
         }
         if (outcome.lost != null) {
             throw outcome.lost;

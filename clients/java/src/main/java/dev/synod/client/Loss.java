@@ -39,6 +39,8 @@ public record Loss(Kind kind, String text) {
     static final Loss GUARANTEE_ENDED = new Loss(Kind.GUARANTEE_ENDED,
             "the session was not renewed in time, so it is no longer guaranteed");
 
+    static final Loss CLIENT_CLOSED = new Loss(Kind.SESSION_CLOSED, "the client was closed");
+
     static Loss of(Cause cause, String reason) {
         return switch (cause) {
             case CAUSE_RELEASED -> new Loss(Kind.RELEASED, "its owner released it");

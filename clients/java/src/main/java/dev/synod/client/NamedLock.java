@@ -83,7 +83,7 @@ public final class NamedLock {
      * @throws InterruptedException if the thread was interrupted; the client then leaves the queue
      */
     public LockHandle acquire(Duration wait) throws InterruptedException {
-        return Client.await(inner(LockClaim.Wait.TIMED, wait)).orElseThrow(() -> noWait());
+        return Client.await(inner(LockClaim.Wait.TIMED, wait)).orElseThrow(() -> noWait()).acquiredHere();
     }
 
     /**
@@ -91,7 +91,8 @@ public final class NamedLock {
      * {@link #acquire(Duration)}.
      */
     public LockHandle acquire() throws InterruptedException {
-        return Client.await(inner(LockClaim.Wait.FOR_EVER, Duration.ZERO)).orElseThrow(() -> noWait());
+        return Client.await(inner(LockClaim.Wait.FOR_EVER, Duration.ZERO)).orElseThrow(() -> noWait())
+                .acquiredHere();
     }
 
     /**
@@ -99,7 +100,7 @@ public final class NamedLock {
      * are handled as in {@link #acquire(Duration)}.
      */
     public Optional<LockHandle> tryAcquire() throws InterruptedException {
-        return Client.await(inner(LockClaim.Wait.NOT_AT_ALL, Duration.ZERO));
+        return Client.await(inner(LockClaim.Wait.NOT_AT_ALL, Duration.ZERO)).map(LockHandle::acquiredHere);
     }
 
     /**

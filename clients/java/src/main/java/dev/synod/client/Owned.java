@@ -1,7 +1,5 @@
 package dev.synod.client;
 
-import java.util.List;
-
 /** A lock or a leadership that a session holds or waits for. Called on the loop. */
 interface Owned {
     /** The kind, the name and the owner of the claim. */
@@ -13,14 +11,12 @@ interface Owned {
     /** The session is attached again after its stream broke, so the claim may have been lost unnoticed. */
     void reattached();
 
+    /** The client will end the session. Waits end, and work gets its signal and keeps its grant. */
+    void sessionEnding(Loss loss);
+
     /** The session has ended, which is final. */
     void sessionEnded(Loss loss);
 
     /** The session still exists, but has lost this claim. */
     void lost(long token, Loss loss);
-
-    /** Returns the open handles of a lock. */
-    default List<LockHandle> handles() {
-        return List.of();
-    }
 }

@@ -4,7 +4,6 @@ import dev.synod.claim.Backoff;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.JobOutcome;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -90,15 +89,14 @@ final class Participation {
     }
 
     void endExitingTasks() {
-        shards.stream().filter(StreamHold::isExiting).forEach(
-                hold -> hold.end(JobOutcome.JOB_OUTCOME_FAILED, "the task has called System.exit", false));
+        shards.stream().filter(StreamHold::isExiting).forEach(StreamHold::endByExit);
     }
 
     /** Leaves the group. The future is completed when all shards have moved, or their time is over. */
     synchronized CompletableFuture<Void> leave() {
         if (!leaving) {
             leaving = true;
-            client.link().track(over); // a closed loop drops the tasks
+            client.link().trackService(over); // a closed loop drops the tasks
             client.loop().execute(this::handOver);
         }
         return handedOver;
@@ -168,6 +166,7 @@ final class Participation {
             retry(failure, again);
             return;
         }
+        hold.patienceNanos = Times.nanos(request.getGroup().getFinishWithin());
         nextShard = hold;
         Futures.whenDone(hold.granted, (grant, failure) -> {
             if (grant != null) {
@@ -266,7 +265,7 @@ final class Participation {
         }));
     }
 
-    /** Treats the shards that have not moved as lost, so that each is dropped within one TTL. */
+    /** Signals the shards that have not moved as lost. Each stays held until its task has ended. */
     private void stopTasks() {
         if (!handedOver.complete(null)) {
             return;

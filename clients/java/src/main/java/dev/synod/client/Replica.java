@@ -56,7 +56,8 @@ public final class Replica implements AutoCloseable {
     /**
      * Leaves the group. Each shard moves to another replica when its task has ended. After
      * {@link Group#finishWithin}, the remaining shards are lost, and the client waits for their tasks for at
-     * most one TTL. In a task of this replica, or after an interrupt, this does not wait.
+     * most one TTL. A shard stays held for as long as its task runs. In a task of this replica, or after an
+     * interrupt, this does not wait.
      */
     @Override
     public void close() {

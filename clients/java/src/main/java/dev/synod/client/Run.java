@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * One run of a {@link Job}. It holds the lock with the name of the job, and a loss is final. The client keeps
- * others out until the run has ended, but at most for one TTL after a loss.
+ * others out until the run has ended, for as long as its session exists.
  *
  * <p>All methods may be called on any thread.
  */
@@ -23,7 +23,7 @@ public final class Run {
 
     /** How a run has ended. */
     public enum Outcome {
-        /** The work ended without an error. */
+        /** The work ended without an error. After a signal, this needs {@link Run#markFinished}. */
         SUCCEEDED,
         /** The work ended with an error. It is repeated if {@link Job#retries} allows that. */
         FAILED,
@@ -69,8 +69,8 @@ public final class Run {
     }
 
     /**
-     * Returns how long the work may still take to end after a stop, its time limit or a broken connection
-     * to the sidecar, while no other run can start. It is zero in all other cases.
+     * Returns how long no other run can start after the signal, while the work still runs. The client renews
+     * this time. It is zero before the signal, and when the lock is free.
      */
     public Duration stoppingFor() {
         return Duration.ofNanos(hold.stoppingNanos());
@@ -189,8 +189,11 @@ public final class Run {
             ensureHeld();
             outcome = Outcome.LOST;
             task.run(this);
+            if (!finished) {
+                ensureHeld();
+            }
+            finished = true; // a signal from now on comes too late to matter
             outcome = Outcome.SUCCEEDED;
-            ensureHeld();
             return Optional.empty();
         } catch (Throwable thrown) { // the waiting thread throws it again
             if (isHeld()) {
@@ -206,8 +209,13 @@ public final class Run {
         }
     }
 
-    /** Whether the task has called {@code System.exit}, and so will never return. */
-    boolean isExiting() {
-        return hold.isExiting();
+    /** Ends the run if its task has called {@code System.exit}, and returns whether it has. */
+    boolean endIfExiting() {
+        if (!hold.isExiting()) {
+            return false;
+        }
+        hold.endByExit();
+        hold.awaitEnded();
+        return true;
     }
 }

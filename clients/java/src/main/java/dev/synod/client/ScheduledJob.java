@@ -2,6 +2,7 @@ package dev.synod.client;
 
 import dev.synod.coordination.v1.JobSpec;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,8 @@ public final class ScheduledJob implements AutoCloseable {
     private final Jobs jobs;
     private final JobSpec spec;
     private final Thread thread;
-    private final ExitHook hook;
+    /** Completed when the job has ended, or its time to stop is over. A task may still run. */
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
     private volatile boolean closed;
     private volatile @Nullable Run current;
 
@@ -21,47 +23,48 @@ public final class ScheduledJob implements AutoCloseable {
         this.jobs = jobs;
         this.spec = spec;
         thread = new Thread(() -> runAll(task), "synod-job-" + spec.getName());
-        thread.setDaemon(false);
-        hook = new ExitHook(spec.getName(), this::atExit);
+        thread.setDaemon(true);
+        var hook = new ExitHook(spec.getName(), this::atExit);
+        jobs.streams().client.link().trackService(over);
         thread.start();
+        var keeper = new Thread(() -> {
+            whenOver().join();
+            hook.remove();
+        }, "synod-keep-" + spec.getName());
+        keeper.setDaemon(false);
+        keeper.start();
     }
 
-    /** Without a time to finish, the application decides when the task ends: it may have its own hook. */
     private void atExit() {
         Run run = current;
-        if (run != null && run.isExiting()) {
-            run.end(Run.Outcome.FAILED, "the task has called System.exit");
-        } else if (StreamHold.finishNanos(spec) > 0) {
+        if (run == null || !run.endIfExiting()) {
             close();
-        } else if (run != null) {
-            join(TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS));
-            if (run.isHeld()) { // the logging system may have shut down
-                System.err.printf(
-                        "synod: the JVM exits during %s; close the job first, or set finishWithin%n",
-                        run);
-            }
         }
     }
 
     /**
      * Stops the job in this client. It interrupts a running task after {@link Job#finishWithin}, and waits
-     * for it, at most for one TTL and the time of a call. In a task, it does not wait.
+     * for it, at most for one TTL and the time of a call. The run keeps its lock for as long as the task
+     * runs. In a task, this does not wait.
      */
     @Override
     public void close() {
         closed = true;
         thread.interrupt();
-        if (!jobs.streams().isInsideWork()) {
-            join(StreamHold.finishNanos(spec) + jobs.streams().stopNanos());
+        CompletableFuture<Void> unused = over.completeOnTimeout(null,
+                StreamHold.finishNanos(spec) + jobs.streams().stopNanos(), TimeUnit.NANOSECONDS);
+        if (jobs.streams().isInsideWork()) {
+            return;
         }
-    }
-
-    private void join(long nanos) {
         try {
-            TimeUnit.NANOSECONDS.timedJoin(thread, nanos);
+            Client.await(whenOver());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private CompletableFuture<Void> whenOver() {
+        return over.exceptionally(clientClosed -> null);
     }
 
     private void runAll(JobTask<?> task) {
@@ -87,7 +90,7 @@ public final class ScheduledJob implements AutoCloseable {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt(); // from close()
         } finally {
-            hook.remove();
+            over.complete(null);
         }
     }
 

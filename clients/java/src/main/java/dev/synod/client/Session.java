@@ -2,12 +2,12 @@ package dev.synod.client;
 
 import dev.synod.claim.RequestWindow;
 import dev.synod.coordination.v1.CloseSessionRequest;
-import dev.synod.coordination.v1.CloseSessionResponse;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.TrimSessionRequest;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The session of a client, by which the cluster knows that the application is alive. It owns the locks,
@@ -42,16 +43,19 @@ public final class Session {
     private final Attachment attachment;
     private final RequestWindow window = new RequestWindow(RequestWindow.SPAN_MAX, Thread::currentThread);
     private final LockQueues lockQueues;
-    /** The handles of {@link LockHandle#asBlock}, with the threads that work under them. */
-    private final Map<LockHandle, Optional<Thread>> blocks = new ConcurrentHashMap<>();
+    private final Set<Work> running = ConcurrentHashMap.newKeySet();
     private final OpenCalls inFlight = new OpenCalls();
     private final Map<Owned.Key, Owned> owned = new HashMap<>(); // on the loop
     private final List<StateListener> stateListeners = new CopyOnWriteArrayList<>();
     private final List<StateListener> drainListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Session> guaranteed = new CompletableFuture<>();
+    /** Completed when the client may close the session in the cluster. */
+    private final CompletableFuture<Void> vacated = new CompletableFuture<>();
+    /** Completed when the session has ended, and the client no longer renews it. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile StateSnapshot standing;
-    /** Completed when the client has finished ending the session. On the loop. */
-    private CompletableFuture<Void> ending = CompletableFuture.completedFuture(null);
+    /** Completed when the listeners have handled that the client ends the session. On the loop. */
+    private CompletableFuture<Void> listened = CompletableFuture.completedFuture(null);
 
     /** The state and the end of the guarantee; see {@link Attachment.Listener#stands}. */
     record StateSnapshot(SessionState state, long deadlineNanos, long wallAheadNanos) {
@@ -249,70 +253,125 @@ public final class Session {
         owned.remove(key, what);
     }
 
-    void addBlock(LockHandle handle) {
-        blocks.put(handle, Optional.of(Thread.currentThread()));
-        Futures.whenDone(handle.whenReleased(), (nothing, failure) -> blocks.remove(handle));
-    }
-
-    void detachBlock(LockHandle handle) {
-        blocks.replace(handle, Optional.empty());
+    /** Returns the work under a new grant, which keeps the session alive. Call on the loop. */
+    Work begin(Work.Kind kind, String name, long token) {
+        var work = new Work(client, id, ttlNanos, kind, name, token);
+        running.add(work);
+        Futures.whenDone(work.over, (nothing, never) -> running.remove(work));
+        return work;
     }
 
     /** Returns whether the current thread works in a block, for which it must not wait. */
     boolean isInsideBlock() {
-        return blocks.entrySet().stream()
-                .anyMatch(block -> block.getValue().equals(Optional.of(Thread.currentThread()))
-                        && !block.getKey().isClosed());
+        return running.stream().anyMatch(work -> work.isBlock && Thread.currentThread().equals(work.thread));
     }
 
-    /** Ends the session when its blocks have ended; see {@link #end}. */
-    CompletableFuture<Void> close(boolean awaitsListeners) {
-        var loss = new Loss(Loss.Kind.SESSION_CLOSED, "the client was closed");
-        return CompletableFuture
-                .supplyAsync(() -> end(loss, blocks::containsKey, awaitsListeners), client.loop())
-                .thenCompose(ended -> ended);
-    }
-
-    /** Ends the session when all handles are closed, to remove a claim that cannot be withdrawn. */
-    void giveUp(CoordinationException why) {
-        String text = "the client has ended session %s, because %s".formatted(number, why.getMessage());
-        client.warn(text);
-        CompletableFuture<Void> unused = end(new Loss(Loss.Kind.SESSION_EXPIRED, text), handle -> true, true);
+    CompletableFuture<Void> whenEnded() {
+        return ended;
     }
 
     /**
-     * Ends the session: first in this client, so that all work gets its signal, and then in the cluster,
-     * which releases everything for other clients. In between, the session is still renewed. Call on the
-     * loop.
+     * Ends the session after its work; see {@link #end}. Call on the loop.
      *
-     * @param awaited the handles that must be closed in between, within one TTL
-     * @param awaitsListeners whether the listeners must return in between, within the time of a call
+     * @param expected the work for which the caller waits
      */
-    private CompletableFuture<Void> end(Loss loss, Predicate<LockHandle> awaited, boolean awaitsListeners) {
-        if (standing.state == SessionState.EXPIRED) {
-            return ending;
-        }
-        List<LockHandle> handles = owned.values().stream().flatMap(each -> each.handles().stream()).toList();
-        new Events().ended(loss);
-        CompletableFuture<Void> stopped = CompletableFuture
-                .allOf(handles.stream().filter(awaited).map(LockHandle::whenReleased)
-                        .toArray(CompletableFuture<?>[]::new))
-                .orTimeout(ttlNanos, TimeUnit.NANOSECONDS);
-        if (awaitsListeners) {
-            stopped = CompletableFuture.allOf(stopped,
-                    client.callbacks().idle().orTimeout(client.callNanos(), TimeUnit.NANOSECONDS));
-        }
-        ending = stopped.exceptionally(late -> null).thenCompose(nothing -> closeRemotely())
-                .handle((answer, failure) -> {
-                    client.loop().execute(attachment::close); // after a failure, the TTL ends the session
-                    return null;
-                });
-        return ending;
+    Closing close(Predicate<Work> expected) {
+        List<Work> all = List.copyOf(running);
+        end(Loss.CLIENT_CLOSED);
+        return Closing.of(
+                Stream.concat(Stream.of(listened), all.stream().filter(expected).map(work -> work.over))
+                        .toList(),
+                all.stream().map(work -> work.over).toList(), ttlNanos, ended);
     }
 
-    private CompletableFuture<CloseSessionResponse> closeRemotely() {
-        return Attempts.read(client, SessionServiceGrpc.getCloseSessionMethod(),
-                CloseSessionRequest.newBuilder().setNamespace(client.namespace()).setSessionId(id).build());
+    /** Ends the session without waiting for its work. Call on the loop. */
+    void forceClose() {
+        vacated.complete(null);
+        end(Loss.CLIENT_CLOSED);
+    }
+
+    /** Ends the session after its work, to remove a claim that cannot be withdrawn. */
+    void giveUp(CoordinationException why) {
+        if (standing.state != SessionState.EXPIRED) {
+            String text = "the client has ended session %s, because %s".formatted(number, why.getMessage());
+            client.warn(text);
+            end(new Loss(Loss.Kind.SESSION_EXPIRED, text));
+        }
+    }
+
+    /**
+     * Ends the session: first in this client, so that all work gets its signal, and in the cluster when the
+     * last work has ended. In between, the session is renewed, and keeps only the grants that work uses.
+     */
+    private void end(Loss loss) {
+        if (standing.state == SessionState.EXPIRED) {
+            return;
+        }
+        List<Work> all = List.copyOf(running);
+        if (all.isEmpty() || vacated.isDone()) {
+            stopClaims(loss); // the end of the session withdraws them in one step
+        } else {
+            expire(each -> each.sessionEnding(loss));
+            deleteBoundKeys(all);
+        }
+        listened = client.callbacks().idle().completeOnTimeout(null, client.callNanos(),
+                TimeUnit.NANOSECONDS);
+        Futures.whenDone(
+                CompletableFuture.allOf(listened, Futures.all(all.stream().map(work -> work.over).toList())),
+                (nothing, never) -> vacated.complete(null));
+        Futures.whenDone(vacated, (nothing, never) -> client.loop().execute(() -> closeRemotely(loss)));
+    }
+
+    /** After a failure, the keys are deleted with the session. */
+    private void deleteBoundKeys(List<Work> kept) {
+        if (kept.size() > Closing.KEPT_TOKENS_MAX || vacated.isDone()) {
+            return;
+        }
+        var request = TrimSessionRequest.newBuilder().setNamespace(client.namespace()).setSessionId(id)
+                .setKeys(true).addAllKeptTokens(kept.stream().map(work -> work.token).toList());
+        Futures.whenDone(Attempts.read(client, SessionServiceGrpc.getTrimSessionMethod(), request.build()),
+                (answer, failure) -> {
+                    if (answer != null && answer.getMore()) {
+                        deleteBoundKeys(kept);
+                    }
+                });
+    }
+
+    /** After a failure, the TTL ends the session. */
+    private void closeRemotely(Loss loss) {
+        if (ended.isDone()) {
+            return;
+        }
+        var request = CloseSessionRequest.newBuilder().setNamespace(client.namespace()).setSessionId(id);
+        Futures.whenDone(Attempts.read(client, SessionServiceGrpc.getCloseSessionMethod(), request.build()),
+                (answer, failure) -> client.loop().execute(() -> {
+                    attachment.close();
+                    new Events().ended(loss);
+                }));
+    }
+
+    private void stopClaims(Loss loss) {
+        expire(each -> each.sessionEnded(loss));
+        owned.clear();
+    }
+
+    /** Notifies the claims. The first call also ends the session for the application. */
+    private void expire(Consumer<Owned> notice) {
+        boolean isFirst = standing.state != SessionState.EXPIRED;
+        standing = new StateSnapshot(SessionState.EXPIRED, client.time().nanos(), 0);
+        List.copyOf(owned.values()).forEach(notice);
+        if (isFirst) {
+            inFlight.end(() -> expired(true));
+            tell(SessionState.EXPIRED);
+            guaranteed.completeExceptionally(expired(false));
+        }
+    }
+
+    private void tell(SessionState state) {
+        SessionStatus status = new SessionStatus(state, guaranteedFor());
+        for (StateListener listener : stateListeners) {
+            listener.queue.add(() -> listener.states.accept(status));
+        }
     }
 
     private static Subscription added(List<StateListener> listeners, StateListener listener) {
@@ -343,18 +402,9 @@ public final class Session {
 
         @Override
         public void ended(Loss loss) {
-            if (standing.state == SessionState.EXPIRED) {
-                return;
-            }
-            standing = new StateSnapshot(SessionState.EXPIRED, client.time().nanos(), 0);
-            List<Owned> all = new ArrayList<>(owned.values());
-            owned.clear();
-            for (Owned each : all) {
-                each.sessionEnded(loss);
-            }
-            inFlight.end(() -> expired(true));
-            tell(SessionState.EXPIRED);
-            guaranteed.completeExceptionally(expired(false));
+            stopClaims(loss);
+            List.copyOf(running).forEach(Work::end);
+            ended.complete(null);
         }
 
         @Override
@@ -376,13 +426,6 @@ public final class Session {
         public void draining(long withinNanos) {
             for (StateListener listener : drainListeners) {
                 listener.queue.add(() -> listener.drain.accept(Duration.ofNanos(withinNanos)));
-            }
-        }
-
-        private void tell(SessionState state) {
-            SessionStatus status = new SessionStatus(state, guaranteedFor());
-            for (StateListener listener : stateListeners) {
-                listener.queue.add(() -> listener.states.accept(status));
             }
         }
     }

@@ -45,7 +45,7 @@ final class SetRequest implements SetAcquisition.Owner {
         client.link().track(result); // a closed client drops the task
         client.loop().executeHere(acquisition::begin);
         try {
-            return Client.await(result);
+            return Client.await(result).acquiredHere();
         } catch (InterruptedException | RuntimeException failed) {
             client.link().track(released);
             client.loop().execute(this::abandon);
@@ -91,6 +91,7 @@ final class SetRequest implements SetAcquisition.Owner {
         if (handle.isPresent()) {
             boolean isIntact = handles.stream().allMatch(LockHandle::isHeld);
             handles.add(handle.get());
+            startAgainAfterLoss(handle.get());
             if (isIntact) {
                 acquisition.granted();
             } else {
@@ -101,6 +102,15 @@ final class SetRequest implements SetAcquisition.Owner {
         } else if (wanted.refusal == null || !acquisition.refused(wanted.refusal)) {
             result.completeExceptionally(Client.bare(failure));
         }
+    }
+
+    /** No work runs under the handle yet, so nothing else would release it. */
+    private void startAgainAfterLoss(LockHandle handle) {
+        Futures.whenDone(handle.work().signalled, (nothing, never) -> client.loop().execute(() -> {
+            if (!result.isDone() && handles.contains(handle)) {
+                acquisition.lost();
+            }
+        }));
     }
 
     @Override

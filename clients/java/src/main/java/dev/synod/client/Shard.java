@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One shard of a {@link Group}, which this replica holds while its task runs. The client signals the task
  * with an interrupt and {@link #onLost}. After a move, the shard stays held until the task has ended, so that
- * it can store its position. A loss is final, and the client keeps others out for at most one more TTL.
+ * it can store its position. A loss is final, but the client still keeps others out until the task has
+ * ended, for as long as its session exists.
  *
  * <p>All methods may be called on any thread.
  */
@@ -57,8 +58,8 @@ public final class Shard implements Location {
     }
 
     /**
-     * Returns how long the task may still take to end after the connection to the sidecar has broken, while
-     * no other replica can get the shard. It is zero in all other cases.
+     * Returns how long no other replica can get the shard after it was lost, while its task still runs. The
+     * client renews this time. It is zero before the loss, and when the shard is free.
      */
     public Duration stoppingFor() {
         return Duration.ofNanos(hold.stoppingNanos());

@@ -43,14 +43,14 @@ final class StateWatch<Q, R extends MessageLite, V> implements Watch {
     }
 
     StateWatch<Q, R, V> opened() {
-        client.link().track(ended);
+        client.link().trackService(ended);
         stream.open();
+        Futures.whenDone(ended, (nothing, failure) -> stream.close());
         return this;
     }
 
     @Override
     public void close() {
-        stream.close();
         ended.complete(null);
     }
 

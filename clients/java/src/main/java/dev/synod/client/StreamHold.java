@@ -33,6 +33,8 @@ final class StreamHold {
     final CompletableFuture<Optional<CoordinationException>> ended = new CompletableFuture<>();
     /** Completed when the hold is both dropped and ended. */
     final CompletableFuture<Void> removed = new CompletableFuture<>();
+    /** Completed when the work has ended and its listeners have returned, or the client has used force. */
+    final CompletableFuture<Void> workEnded = new CompletableFuture<>();
     /** The thread that works under the hold, which must not wait for its end. */
     volatile @Nullable Thread worker;
 
@@ -42,6 +44,8 @@ final class StreamHold {
     HoldResponse.@Nullable Opened session;
     HoldResponse.@Nullable Granted grant;
     boolean dropped;
+    /** How long the work may take after its signal before it counts as stuck, if that is more than a TTL. */
+    long patienceNanos;
     /** The reason in the last message of the sidecar; empty if there was none. */
     String endReason = "";
 
@@ -52,11 +56,8 @@ final class StreamHold {
     private volatile @Nullable HoldStream stream;
     private volatile String error = "";
     private volatile boolean graceful;
-    /** Whether the signal came from a stop, which leaves the lock with the run. */
-    private volatile boolean stopped;
-    /** Whether the stream has broken, which leaves its last guarantee in force. */
-    private volatile boolean disconnected;
-    private volatile long signalledNanos;
+    /** Null until a run or a shard is granted. */
+    private volatile @Nullable Work work;
     // Guarded by this:
     private final List<Consumer<Loss>> waitingListeners = new ArrayList<>();
     /** The first loss or move, which the listeners get. */
@@ -86,6 +87,37 @@ final class StreamHold {
         entered.add(this);
     }
 
+    /** Gives the grant to the application. Call on the loop. */
+    void handOut(HoldResponse.Granted given) {
+        HoldStream own = stream;
+        if (own != null && session != null && (isRun() || request.hasShardOf())) {
+            work = new Work(client, session.getSessionId(), Math.max(own.ttlNanos, patienceNanos),
+                    isRun() ? Work.Kind.RUN : Work.Kind.LOCK, isRun() ? name() : given.getLock(),
+                    given.getFencingToken());
+        }
+        granted.complete(given);
+    }
+
+    boolean hasWork() {
+        return work != null && isGranted() && !workEnded.isDone();
+    }
+
+    /** Notes that the lock no longer blocks others, although the work may still run. */
+    void noteFreed() {
+        Work own = work;
+        if (own != null) {
+            own.noteFreed();
+        }
+    }
+
+    void endWork() {
+        Work own = work;
+        if (own != null) {
+            own.end();
+        }
+        workEnded.complete(null);
+    }
+
     /** Whether the application has got the hold. */
     boolean isGranted() {
         return granted.isDone() && !granted.isCompletedExceptionally();
@@ -112,14 +144,19 @@ final class StreamHold {
                 .anyMatch(frame -> frame.getClassName().equals("java.lang.Shutdown"));
     }
 
-    /** Returns what a drop reports. Work that has outlasted its signal by one TTL is lost. */
+    /** Ends work that will never return. Work that it has started gets the signal first. */
+    void endByExit() {
+        String why = "the task has called System.exit";
+        signal(new Loss(Loss.Kind.RELEASED, why));
+        end(JobOutcome.JOB_OUTCOME_FAILED, why, false);
+    }
+
+    /** Returns what a drop reports. */
     HoldRequest.Drop report() {
         if (isKey()) {
             return HoldRequest.Drop.newBuilder().setId(id).build();
         }
-        JobOutcome how = !isGranted()
-                ? JobOutcome.JOB_OUTCOME_NOT_STARTED
-                : isRunning() ? JobOutcome.JOB_OUTCOME_LOST : outcome.get();
+        JobOutcome how = isGranted() ? outcome.get() : JobOutcome.JOB_OUTCOME_NOT_STARTED;
         return HoldRequest.Drop.newBuilder().setId(id).setOutcome(how).setError(error)
                 .setGraceful(graceful && how == JobOutcome.JOB_OUTCOME_LOST).build();
     }
@@ -165,28 +202,18 @@ final class StreamHold {
             end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
         } else if (!isRun()) {
             notifyListeners(new Loss(Loss.Kind.MOVED, why)); // the hold stays valid, however long it takes
-        } else if (!lost.isDone()) {
-            signalledNanos = client.time().nanos();
-            stopped = true;
+        } else {
             signal(new Loss(Loss.Kind.RELEASED, why));
         }
-    }
-
-    /** The stream ends, and the session lasts as long as it was guaranteed. Call on the loop. */
-    void disconnect() {
-        if (!lost.isDone()) {
-            signalledNanos = client.time().nanos();
-        }
-        disconnected = !ended.isDone() && (stopped || !lost.isDone());
     }
 
     /** See {@link Run#stoppingFor}. */
     long stoppingNanos() {
         HoldStream own = stream;
-        return own == null || !isRunning() || !disconnected && (!stopped || ended.isDone())
+        Work running = work;
+        return own == null || running == null || running.isFreed() || !isRunning() || !lost.isDone()
                 ? 0
-                : Math.max(0,
-                        Math.min(own.leftNanos(), signalledNanos + own.ttlNanos - client.time().nanos()));
+                : Math.max(0, own.leftNanos());
     }
 
     /** As {@link #end(JobOutcome)}, with the details of {@link HoldRequest.Drop}. */
@@ -233,25 +260,20 @@ final class StreamHold {
             notice = why;
             waitingListeners.forEach(this::onLost);
             waitingListeners.clear();
+            Work running = work;
+            if (running != null) {
+                running.signal();
+            }
         }
     }
 
     /**
-     * Notifies the work, which then keeps the lock for at most one TTL. A key has no work: it is valid again
-     * if the guarantee returns, and only its registration drops it.
+     * Notifies the work, which keeps the lock until it ends. A key has no work: it is valid again if the
+     * guarantee returns, and only its registration drops it.
      */
     synchronized void signal(Loss loss) {
         if (!isKey() && isRunning() && lost.complete(loss)) {
             notifyListeners(loss);
-            dropWithinTtl();
-        }
-    }
-
-    private void dropWithinTtl() {
-        HoldStream own = stream;
-        if (own != null) {
-            Future<?> overdue = client.loop().schedule(this::drop, own.ttlNanos);
-            Futures.whenDone(removed, (nothing, never) -> overdue.cancel(false));
         }
     }
 
@@ -261,9 +283,6 @@ final class StreamHold {
             return;
         }
         if (notice != null && !listeners.isCurrent()) {
-            if (!lost.isDone()) {
-                dropWithinTtl(); // after a move, a listener that hangs would keep the shard forever
-            }
             listeners.add(() -> client.loop().execute(this::drop));
         } else {
             client.loop().execute(this::drop);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Turns {
     /**
-     * A turn ends after this time without a call, so a function that hangs, or that updates its own key,
-     * blocks nobody. A slow cluster ends no turn, because further attempts would only slow it down more.
+     * A turn ends after this time without a call, so a function that hangs blocks nobody. A slow cluster
+     * ends no turn, because further attempts would only slow it down more.
      */
     private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
@@ -36,6 +37,8 @@ final class Turns {
     final Semaphore reads = new Semaphore(READS_MAX, true);
     /** When such a read was last answered. */
     volatile long readNanos;
+    /** The threads that are inside an update. */
+    final Set<Thread> updating = ConcurrentHashMap.newKeySet();
 
     private final Client client;
     private final ReentrantLock lock = new ReentrantLock();

@@ -60,12 +60,18 @@ final class Update {
     static <R extends @Nullable Object> R repeat(Client client, Turns turns, Function<Update, R> attempt) {
         Client.awaitBriefly(client.link().startup().over(), false); // no call counts this time
         var update = new Update(client, turns);
+        if (!turns.updating.add(Thread.currentThread())) {
+            throw new IllegalStateException("""
+                    update and transact cannot be nested, because the inner call would store its result even \
+                    if the outer one fails or starts again; use one transaction for all keys""");
+        }
         boolean succeeded = false;
         try {
             R result = update.attempts(attempt);
             succeeded = true;
             return result;
         } finally {
+            turns.updating.remove(Thread.currentThread());
             update.endTurn(succeeded);
         }
     }

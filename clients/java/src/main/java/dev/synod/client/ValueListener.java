@@ -9,8 +9,7 @@ public interface ValueListener {
     /**
      * Reports changes in order, each of them once. A call contains all changes of one or more revisions.
      *
-     * <p>If this method throws, the exception goes to the thread's handler for uncaught exceptions, and the
-     * client logs the revisions. The watch continues with the next changes, and does not deliver these again.
+     * <p>If a method of the listener throws, the watch ends, and {@link Watch#ended} has the exception.
      *
      * @param changes the changes, at least one
      * @param revision the watch has reported all changes of the range up to this revision

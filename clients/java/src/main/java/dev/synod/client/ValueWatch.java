@@ -31,9 +31,6 @@ final class ValueWatch implements Watch {
     /** The cluster to which {@link #from} belongs; empty until a sidecar has named it. On the loop. */
     private String clusterId = "";
     private volatile boolean hasBroken;
-    private boolean failsInFuture;
-    /** On the loop. */
-    private boolean hasWarnedOfFuture;
 
     ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue) {
         this.client = client;
@@ -58,21 +55,15 @@ final class ValueWatch implements Watch {
         }
     }
 
-    /** Lets the watch fail if the cluster has not reached its start. Call before {@link #opened}. */
-    ValueWatch failingInFuture() {
-        failsInFuture = true;
-        return this;
-    }
-
     ValueWatch opened() {
-        client.link().track(ended);
+        client.link().trackService(ended);
         stream.open();
+        Futures.whenDone(ended, (nothing, failure) -> stream.close());
         return this;
     }
 
     @Override
     public void close() {
-        stream.close();
         ended.complete(null);
     }
 
@@ -97,40 +88,20 @@ final class ValueWatch implements Watch {
                 .setBookmarkInterval(bookmarks.interval()).build();
     }
 
+    /** After an exception of the listener, further changes would hide that it has missed some. */
     private void deliver(Runnable callback, Runnable more) {
         queue.add(() -> {
             try {
                 if (!ended.isDone()) {
                     callback.run();
                 }
+            } catch (Throwable failure) { // Kotlin's listeners also throw checked exceptions
+                ended.completeExceptionally(failure);
+                throw failure;
             } finally {
                 more.run();
             }
         });
-    }
-
-    /** A program may rely on the watch to continue after an exception, so this only names the gap. */
-    private void report(List<ValueChange> changes, long revision) {
-        try {
-            listener.onChanges(changes, revision);
-        } catch (Throwable failure) {
-            client.warn("""
-                    the listener of a watch has failed with the changes of the revisions %s to %s, and does \
-                    not get them again; to keep a copy of values, use Values.cache: %s"""
-                    .formatted(changes.get(0).revision(), revision, StreamHold.textOf(failure)));
-            throw failure;
-        }
-    }
-
-    private void warnOfFuture(String text) {
-        if (!hasWarnedOfFuture) {
-            hasWarnedOfFuture = true;
-            client.warn(
-                    """
-                            %s, so the watch skips the changes in between; if the cluster was created again, \
-                            list the values again"""
-                            .formatted(text));
-        }
     }
 
     private boolean isOtherCluster(String named) {
@@ -151,16 +122,12 @@ final class ValueWatch implements Watch {
                 return;
             }
             if (message.hasCreated() && message.getRevision() < from - 1) {
-                String text =
-                        "a watch begins at the revision %s, but the cluster is only at %s".formatted(from,
-                                message.getRevision());
-                if (failsInFuture) {
-                    stream.closeHere();
-                    refused(new CoordinationException(Status.Code.OUT_OF_RANGE,
-                            ErrorReason.ERROR_REASON_REVISION_FUTURE, text));
-                    return;
-                }
-                warnOfFuture(text);
+                stream.closeHere();
+                refused(new CoordinationException(Status.Code.OUT_OF_RANGE,
+                        ErrorReason.ERROR_REASON_REVISION_FUTURE,
+                        "a watch begins at the revision %s, but the cluster is only at %s; list again"
+                                .formatted(from, message.getRevision())));
+                return;
             }
             List<ValueChange> fresh = new ArrayList<>();
             for (ValueEvent event : message.getChanges().getEventsList()) {
@@ -171,10 +138,9 @@ final class ValueWatch implements Watch {
             }
             long revision = message.getRevision();
             boolean isComplete = from == 0 || message.hasBookmark(); // otherwise history may follow
-            // A watch may begin in the future: earlier changes are not missing.
             from = Math.max(from, revision + 1);
             if (!fresh.isEmpty()) {
-                deliver(() -> report(List.copyOf(fresh), revision), more);
+                deliver(() -> listener.onChanges(List.copyOf(fresh), revision), more);
             } else if (message.hasBookmark()) {
                 deliver(() -> listener.onProgress(revision), more);
             } else {

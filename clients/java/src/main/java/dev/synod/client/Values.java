@@ -234,6 +234,7 @@ public final class Values {
      * @throws CoordinationException REVISION_MISMATCH if others changed the key first for the whole timeout
      *     of calls. After an error, nothing was stored unless it has
      *     {@link CoordinationException#maybeApplied}
+     * @throws IllegalStateException inside the function of another update or transaction of this client
      */
     public Value update(String key, Function<Optional<Value>, Value> change) {
         Objects.requireNonNull(change, "the function is null");
@@ -265,6 +266,7 @@ public final class Values {
      *
      * @return the result of the function, which may be null
      * @throws CoordinationException as {@link #update} does
+     * @throws IllegalStateException inside the function of another update or transaction of this client
      */
     public <R extends @Nullable Object> R transact(Function<Transaction, R> function) {
         Objects.requireNonNull(function, "the function is null");
@@ -336,15 +338,22 @@ public final class Values {
      * Reports all changes of a range from a given revision on. If the stream breaks, the watch continues
      * where it stopped: it misses no change, and reports none twice.
      *
-     * @param fromRevision the first revision to report, which may be in the future: {@link Listing#revision}
-     *     + 1 after a list; 0 for all changes from now on. If the cluster has not reached the revision before
-     *     it, the client logs a warning
+     * @param fromRevision the first revision to report: {@link Listing#revision} + 1 after a list; 0 for all
+     *     changes from now on. If the cluster has not reached the revision before it, the watch ends with
+     *     REVISION_FUTURE
      */
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
         Objects.requireNonNull(range, "the range is null");
         Objects.requireNonNull(listener, "the listener is null");
-        return new ValueWatch(client(), range, fromRevision, listener, client().callbacks().newWatchQueue())
-                .opened();
+        Watch watch = new ValueWatch(client(), range, fromRevision, listener,
+                client().callbacks().newWatchQueue()).opened();
+        Futures.whenDone(watch.ended(), (nothing, failure) -> {
+            if (failure != null && !client().link().servicesHaveEnded()) {
+                client().warn("a watch of values has ended, and reports no further change: "
+                        + StreamHold.textOf(failure));
+            }
+        });
+        return watch;
     }
 
     /** Reads all values below a prefix, and keeps this copy current. It fails as {@link #list} does. */

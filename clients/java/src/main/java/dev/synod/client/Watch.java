@@ -9,9 +9,9 @@ public interface Watch extends AutoCloseable {
     void close();
 
     /**
-     * Returns a future that is completed when the watch has ended: normally after {@link #close}, or with a
-     * {@link CoordinationException} if the sidecar refused the watch. A sidecar that cannot be reached does
-     * not end it.
+     * Returns a future that is completed when the watch has ended: normally after {@link #close}, with a
+     * {@link CoordinationException} if the sidecar refused the watch, or with the exception of a
+     * {@link ValueListener}. A sidecar that cannot be reached does not end it.
      */
     CompletableFuture<Void> ended();
 

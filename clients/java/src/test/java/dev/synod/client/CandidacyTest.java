@@ -62,7 +62,7 @@ class CandidacyTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 

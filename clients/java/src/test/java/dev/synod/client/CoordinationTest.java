@@ -90,8 +90,10 @@ class CoordinationTest {
     void aCallbackMayCloseTheClientThatIsAlreadyClosing() throws Exception {
         Coordination coordination = sidecar.client().connect();
         CompletableFuture<Void> returned = new CompletableFuture<>();
-        coordination.lock("a").acquire().onLost(loss -> {
+        LockHandle handle = coordination.lock("a").acquire();
+        handle.onLost(loss -> {
             coordination.close();
+            handle.close();
             returned.complete(null);
         });
 
@@ -132,6 +134,12 @@ class CoordinationTest {
     void rejectsANamespaceWithASlash() {
         assertThatThrownBy(() -> sidecar.client().namespace("a/b").connect())
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("a/b");
+    }
+
+    @Test
+    void rejectsAnEmptyNamespace() {
+        assertThatThrownBy(() -> sidecar.client().namespace("").connect())
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("SYNOD_NAMESPACE");
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -34,7 +35,7 @@ final class JobTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final ScriptedHolds sidecar = new ScriptedHolds();
     private final Coordination client = sidecar.client;
-    private final Job job = client.job("report", "@daily");
+    private final Job job = client.job("report", "@daily").finishWithin(Duration.ZERO);
 
     JobTest() throws IOException {}
 
@@ -72,7 +73,7 @@ final class JobTest {
             var exiting = new CountDownLatch(1);
             Runtime.getRuntime().addShutdownHook(new Thread(exiting::countDown));
             Coordination.builder().endpoint(arguments[0]).ttl(TTL).callTimeout(PATIENCE)
-                    .connectTimeout(PATIENCE).connectLazily().job("report", "@daily").finishWithin(TTL)
+                    .connectTimeout(PATIENCE).connectLazily().job("report", "@daily")
                     .start(run -> {
                         System.out.println("running");
                         exiting.await();
@@ -196,6 +197,7 @@ final class JobTest {
         Future<Boolean> ran = inThread(() -> job.runDue(run -> {
             begun.countDown();
             finish.join();
+            run.markFinished();
         }));
         long id = grant(hold(), 1);
         assertThat(begun.await(1, MINUTES)).isTrue();
@@ -208,7 +210,78 @@ final class JobTest {
         assertStillOpen(closing);
         sidecar.end(id, "DROPPED", Status.Code.OK);
         closing.get(1, MINUTES);
+        assertThat(ran.get(1, MINUTES)).isTrue();
+    }
+
+    @Test
+    void aTaskThatReturnsAfterItsSignalIsLost() throws Exception {
+        var begun = new CountDownLatch(1);
+        Future<Boolean> ran = inThread(() -> job.runDue(run -> {
+            var signal = new CompletableFuture<Loss>();
+            run.onLost(signal::complete);
+            begun.countDown();
+            signal.join();
+        }));
+        long id = grant(hold(), 1);
+        assertThat(begun.await(1, MINUTES)).isTrue();
+
+        sidecar.send(stopOf(id));
+
+        sidecar.confirm(id, JOB_OUTCOME_LOST);
         assertThatThrownBy(() -> ran.get(1, MINUTES)).hasCauseInstanceOf(LockLostException.class);
+    }
+
+    @Test
+    void aRunThatIgnoresItsStopIsReportedAndOutlastsTheCloseOfItsClient() throws Exception {
+        try (var brief = new ScriptedHolds(Duration.ofSeconds(1))) {
+            Future<Run> waiting =
+                    inThread(brief.client.job("report", "@daily").finishWithin(Duration.ZERO)::awaitRun);
+            long id = brief.next().getHold().getId();
+            brief.grant(HoldResponse.Granted.newBuilder().setId(id));
+            Run run = waiting.get(1, MINUTES);
+
+            brief.send(stopOf(id));
+
+            assertThat(brief.stuck.take().getFences(0).getFencingToken()).isEqualTo(id);
+            brief.client.close();
+            assertThat(run.stoppingFor()).isPositive();
+            assertThat(brief.requests).isEmpty();
+            assertThat(brief.closedSessions).hasValue(0);
+            Future<Boolean> ending = inThread(() -> run.end(Run.Outcome.SUCCEEDED));
+            brief.confirm(id, JOB_OUTCOME_LOST);
+            assertThat(ending.get(1, MINUTES)).isTrue();
+            await().atMost(PATIENCE).until(() -> brief.closedSessions.get() == 1);
+        }
+    }
+
+    @Test
+    void noFurtherRunStartsBesideOneThatWasStoppedByForce() throws Exception {
+        Future<Run> first = inThread(job::awaitRun);
+        long id = grant(hold(), 1);
+        Run run = first.get(1, MINUTES);
+        Future<Run> second = inThread(job::awaitRun);
+        long waiting = hold();
+
+        sidecar.end(id, "BROKEN", Status.Code.ABORTED);
+
+        sidecar.confirm(grant(waiting, 1), JOB_OUTCOME_NOT_STARTED);
+        assertThat(job.dueRun()).isEmpty();
+        assertThat(sidecar.requests).isEmpty();
+        run.end(Run.Outcome.LOST);
+        grant(hold(), 2);
+        assertThat(second.get(1, MINUTES).attempt()).isEqualTo(2);
+    }
+
+    @Test
+    void theDefaultTimeToFinishComesFromThePod() {
+        assertThat(Job.defaultFinish(null)).hasSeconds(25);
+        assertThat(Job.defaultFinish("0")).isZero();
+        assertThat(Job.defaultFinish("595")).hasSeconds(595);
+        for (String malformed : List.of("-1", "1.5", "10s", " 5", "86401")) {
+            assertThatThrownBy(() -> Job.defaultFinish(malformed))
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("SYNOD_FINISH_SECONDS");
+        }
     }
 
     @Test
@@ -224,28 +297,53 @@ final class JobTest {
     }
 
     @Test
-    void aBrokenStreamLosesItsRunAndItsSessionIsClosedAfterTheWork() throws Exception {
+    void aBrokenStreamLosesItsRunAndItsSessionIsResumedUntilTheWorkHasEnded() throws Exception {
         Future<Run> first = inThread(job::awaitRun);
-        grant(hold(), 1);
+        long id = grant(hold(), 1);
         Run run = first.get(1, MINUTES);
         assertThat(run.planned()).isEqualTo(Instant.ofEpochSecond(60));
         var lost = new CompletableFuture<Loss>();
         run.onLost(lost::complete);
-        Future<Run> second = inThread(job::awaitRun);
-        hold();
+        Future<Run> other = inThread(client.job("other", "@daily")::awaitRun);
+        sidecar.next();
+        sidecar.resumeRefusal = Status.UNAVAILABLE.asRuntimeException();
 
         sidecar.cut();
 
         lost.get(1, MINUTES);
         assertThat(run.guaranteedFor()).isZero();
-        long next = grant(hold(), 2);
-        Run repeated = second.get(1, MINUTES);
+        long next = grant(sidecar.next().getHold().getId(), 1);
+        Run continued = other.get(1, MINUTES);
+        HoldRequest.Open resume = sidecar.resumes.take();
+        assertThat(resume.getResume().getSecret().toStringUtf8()).isEqualTo("secret");
+        assertThat(resume.getSocket().getWitnessPort()).isPositive();
+        sidecar.resumes.take(); // it tries again
+        sidecar.resumeRefusal = null;
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(sidecar.keptTokens).containsExactly(id));
         assertThat(sidecar.closedSessions).hasValue(0);
         assertThat(run.end(Run.Outcome.SUCCEEDED)).isFalse();
         await().atMost(PATIENCE).until(() -> sidecar.closedSessions.get() == 1);
-        Future<Boolean> ending = inThread(() -> repeated.end(Run.Outcome.FAILED));
+        Future<Boolean> ending = inThread(() -> continued.end(Run.Outcome.FAILED));
         sidecar.confirm(next, JOB_OUTCOME_FAILED);
         assertThat(ending.get(1, MINUTES)).isTrue();
+    }
+
+    @Test
+    void aRunHasNoTimeToStopWhenItsResumedSessionHasEnded() throws Exception {
+        Future<Run> waiting = inThread(job::awaitRun);
+        grant(hold(), 1);
+        Run run = waiting.get(1, MINUTES);
+        sidecar.resumeRefusal = ScriptedHolds.EXPIRED;
+
+        sidecar.cut();
+
+        await().atMost(PATIENCE).until(() -> !run.isHeld() && run.stoppingFor().isZero());
+        assertThat(sidecar.resumes).hasSize(1);
+    }
+
+    private static HoldResponse.Builder stopOf(long id) {
+        return HoldResponse.newBuilder()
+                .setStop(HoldResponse.Stop.newBuilder().setId(id).setReason("STOPPED"));
     }
 
     private <T> Future<T> inThread(Callable<T> call) {

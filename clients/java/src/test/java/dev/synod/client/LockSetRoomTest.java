@@ -26,7 +26,7 @@ final class LockSetRoomTest {
 
     @AfterEach
     void stop() {
-        client.close();
+        client.forceClose();
         sidecar.close();
     }
 

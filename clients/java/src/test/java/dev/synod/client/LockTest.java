@@ -48,7 +48,7 @@ class LockTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 
@@ -424,18 +424,6 @@ class LockTest {
     }
 
     @Test
-    void closingTheClientNotifiesTheHolderBeforeTheRelease() throws Exception {
-        LockHandle handle = coordination.lock("a").acquire(LONG);
-        List<String> order = new CopyOnWriteArrayList<>();
-        handle.onLost(loss -> order.add(loss.kind() + ", closed in the cluster: " + sidecar.closed.size()));
-
-        coordination.close();
-
-        assertThat(order).containsExactly("SESSION_CLOSED, closed in the cluster: 0");
-        assertThat(sidecar.closed).hasSize(1);
-    }
-
-    @Test
     void callReturnsTheResultOfTheTask() throws Exception {
         long token = coordination.lock("a").call(LONG, handle -> handle.fencingToken().value());
 
@@ -527,7 +515,7 @@ class LockTest {
     @Test
     void canBeClosedAfterTheClientWithoutWaiting() throws Exception {
         LockHandle handle = coordination.lock("a").acquire(LONG);
-        coordination.close();
+        coordination.forceClose();
 
         CompletableFuture<Void> closed = handle.closeAsync();
 

@@ -9,6 +9,7 @@ import static dev.synod.coordination.v1.JobOutcome.JOB_OUTCOME_SUCCEEDED;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.HoldRequest;
@@ -234,9 +235,12 @@ final class ReplicaTest {
 
             process.getOutputStream().close();
 
-            sidecar.confirm(exiting, JOB_OUTCOME_FAILED);
-            sidecar.confirm(waiting, JOB_OUTCOME_NOT_STARTED);
-            sidecar.expectDrop(place, JOB_OUTCOME_NOT_STARTED);
+            assertThat(List.of(sidecar.next(), sidecar.next(), sidecar.next())).map(HoldRequest::getDrop)
+                    .extracting(HoldRequest.Drop::getId, HoldRequest.Drop::getOutcome)
+                    .containsExactlyInAnyOrder(tuple(exiting, JOB_OUTCOME_FAILED),
+                            tuple(waiting, JOB_OUTCOME_NOT_STARTED), tuple(place, JOB_OUTCOME_NOT_STARTED));
+            sidecar.end(exiting, "DROPPED", Status.Code.OK);
+            sidecar.end(waiting, "DROPPED", Status.Code.OK);
             sidecar.confirm(move(working), JOB_OUTCOME_SUCCEEDED);
             sidecar.end(place, "DROPPED", Status.Code.OK);
             await().atMost(PATIENCE).until(() -> !process.isAlive());
@@ -247,22 +251,33 @@ final class ReplicaTest {
     }
 
     @Test
-    void aTaskHasNoTimeToStopAfterAResetBecauseTheSidecarFreesItsShard() throws Exception {
-        assertThat(timeToStopAfter(sidecar::cut)).isZero();
-    }
-
-    @Test
-    void aTaskHasTheRestOfItsGuaranteeToStopAfterTheDeathOfTheSidecar() throws Exception {
-        sidecar.sessionKey = 0;
-
-        assertThat(timeToStopAfter(sidecar::die)).isGreaterThan(TTL.dividedBy(2));
-    }
-
-    @Test
-    void aTaskHasTheRestOfItsGuaranteeToStopAfterAResetAtAProxy() throws Exception {
-        sidecar.socketDiffers = true;
-
+    void aTaskHasTheRestOfItsGuaranteeToStopAfterAReset() throws Exception {
         assertThat(timeToStopAfter(sidecar::cut)).isGreaterThan(TTL.dividedBy(2));
+    }
+
+    @Test
+    void aTaskHasNoTimeToStopAfterTheEndOfItsSession() throws Exception {
+        sidecar.resumeRefusal = ScriptedHolds.EXPIRED;
+
+        assertThat(timeToStopAfter(sidecar::expire)).isZero();
+    }
+
+    @Test
+    void aResumedSessionKeepsOnlyTheShardsWhoseTasksStillRun() throws Exception {
+        List<CompletableFuture<Void>> mayEnd = List.of(new CompletableFuture<>(), new CompletableFuture<>());
+        start(shard -> mayEnd.get(shard.number()).join());
+        long first = grantShard(0);
+        long second = grantShard(1);
+
+        sidecar.cut();
+
+        await().atMost(PATIENCE).untilAsserted(
+                () -> assertThat(sidecar.keptTokens).containsExactlyInAnyOrder(first, second));
+        mayEnd.get(0).complete(null);
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(sidecar.keptTokens).containsExactly(second));
+        assertThat(sidecar.closedSessions).hasValue(0);
+        mayEnd.get(1).complete(null);
+        await().atMost(PATIENCE).until(() -> sidecar.closedSessions.get() == 1);
     }
 
     private Duration timeToStopAfter(Runnable fault) throws Exception {

@@ -28,7 +28,7 @@ final class ResumingStreamTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 

@@ -2,8 +2,8 @@ package dev.synod.client;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
 import dev.synod.coordination.v1.GetValueRequest;
@@ -12,6 +12,8 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.JobOutcome;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
+import dev.synod.coordination.v1.ReportStuckWorkResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.Server;
@@ -19,11 +21,10 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -34,31 +35,44 @@ import org.jspecify.annotations.Nullable;
 final class ScriptedHolds implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
     static final Duration TTL = Duration.ofHours(1);
+    static final RuntimeException EXPIRED =
+            ScriptedSidecar.error(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED", false, 0);
 
     final BlockingQueue<HoldRequest> requests = new LinkedBlockingQueue<>();
     final AtomicInteger pings = new AtomicInteger();
     final AtomicInteger closedSessions = new AtomicInteger();
+    /** The first messages of the streams that resume a session. */
+    final BlockingQueue<HoldRequest.Open> resumes = new LinkedBlockingQueue<>();
+    final BlockingQueue<ReportStuckWorkRequest> stuck = new LinkedBlockingQueue<>();
     final SkippingTime time = new SkippingTime();
     final Coordination client;
     HoldRequest.Drop lastDrop = HoldRequest.Drop.getDefaultInstance();
     volatile boolean hasJobs = true;
     volatile boolean hasGroups = true;
     volatile boolean hasKeys = true;
-    volatile boolean socketDiffers;
     /** With 0, the client does not try to close its session. */
     volatile long sessionKey = 1;
     volatile long sessionNumber;
     /** The session to which a read finds its key bound. */
     volatile long boundSession;
     volatile boolean refusesReads;
+    /** The tokens of the last ping in a resumed session. */
+    volatile List<Long> keptTokens = List.of();
+    /** The error with which a resumed stream ends at once; null for none. */
+    volatile @Nullable RuntimeException resumeRefusal;
 
     private final Server server;
     private @Nullable StreamObserver<HoldResponse> stream;
 
     ScriptedHolds() throws IOException {
+        this(TTL);
+    }
+
+    /** The sidecar guarantees {@link #TTL}, whatever TTL the client has. */
+    ScriptedHolds(Duration ttl) throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new Holds()).addService(new Sessions()).addService(new Reads()).build().start();
-        client = Coordination.builder().endpoint(endpoint()).ttl(TTL).time(time).callTimeout(PATIENCE)
+        client = Coordination.builder().endpoint(endpoint()).ttl(ttl).time(time).callTimeout(PATIENCE)
                 .connectTimeout(PATIENCE).connectLazily();
     }
 
@@ -98,57 +112,65 @@ final class ScriptedHolds implements AutoCloseable {
         }
     }
 
+    private synchronized void reply(StreamObserver<HoldResponse> to, HoldResponse.Builder response) {
+        to.onNext(response.build());
+    }
+
     synchronized void cut() {
         Objects.requireNonNull(stream).onError(Status.UNAVAILABLE.asRuntimeException());
         stream = null;
     }
 
-    /** Closes the port and then the connections, as the end of the process does. */
-    void die() {
-        int port = server.getPort();
-        server.shutdown();
-        await().atMost(PATIENCE).until(() -> {
-            try {
-                new Socket(InetAddress.getLoopbackAddress(), port).close();
-                return false;
-            } catch (ConnectException refused) {
-                return true;
-            }
-        });
-        cut();
+    /** Ends the stream as a sidecar that has closed its session. */
+    synchronized void expire() {
+        Objects.requireNonNull(stream).onError(EXPIRED);
+        stream = null;
     }
 
     @Override
     public void close() {
-        synchronized (this) {
-            if (stream != null) {
-                cut();
-            }
-        }
-        client.close();
+        client.forceClose();
         server.shutdownNow();
     }
 
     private final class Holds extends HoldServiceGrpc.HoldServiceImplBase {
         @Override
         public StreamObserver<HoldRequest> hold(StreamObserver<HoldResponse> responses) {
-            synchronized (ScriptedHolds.this) {
-                stream = responses;
-                send(HoldResponse.newBuilder()); // sends the headers, as a sidecar does at once
-            }
+            reply(responses, HoldResponse.newBuilder()); // sends the headers, as a sidecar does at once
             return new StreamObserver<>() {
+                private boolean isResumed;
+                private boolean isRefused;
+
                 @Override
                 public void onNext(HoldRequest request) {
                     HoldResponse.Builder response = HoldResponse.newBuilder();
-                    if (request.hasOpen()) {
+                    if (request.getOpen().hasResume()) {
+                        isResumed = true;
+                        RuntimeException refusal = resumeRefusal;
+                        resumes.add(request.getOpen());
+                        if (refusal != null) {
+                            isRefused = true;
+                            responses.onError(refusal);
+                        }
+                    } else if (request.hasOpen()) {
+                        synchronized (ScriptedHolds.this) {
+                            stream = responses;
+                        }
                         response.getOpenedBuilder().setSessionId(sessionKey).setSessionNumber(sessionNumber)
-                                .setJobs(hasJobs)
+                                .setSecret(ByteString.copyFromUtf8("secret")).setJobs(hasJobs)
                                 .setGroups(hasGroups).setBoundKeys(hasKeys);
                         send(response);
                     } else if (request.hasPing()) {
+                        if (isResumed) {
+                            keptTokens = request.getPing().getKeptTokensList();
+                        }
                         response.getPongBuilder().setSequence(request.getPing().getSequence())
-                                .setGuaranteedFor(Times.proto(TTL.toNanos())).setSocketDiffers(socketDiffers);
-                        send(response);
+                                .setGuaranteedFor(Times.proto(TTL.toNanos()));
+                        synchronized (ScriptedHolds.this) {
+                            if (isResumed ? !isRefused : responses.equals(stream)) {
+                                reply(responses, response);
+                            }
+                        }
                         pings.incrementAndGet();
                     } else {
                         requests.add(request);
@@ -188,6 +210,13 @@ final class ScriptedHolds implements AutoCloseable {
         public void closeSession(CloseSessionRequest request, StreamObserver<CloseSessionResponse> out) {
             closedSessions.incrementAndGet();
             ScriptedSidecar.answer(out, CloseSessionResponse.getDefaultInstance());
+        }
+
+        @Override
+        public void reportStuckWork(
+                ReportStuckWorkRequest request, StreamObserver<ReportStuckWorkResponse> out) {
+            stuck.add(request);
+            ScriptedSidecar.answer(out, ReportStuckWorkResponse.getDefaultInstance());
         }
     }
 }

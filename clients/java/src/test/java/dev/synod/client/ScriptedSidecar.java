@@ -13,6 +13,7 @@ import dev.synod.coordination.v1.CancelAcquireRequest;
 import dev.synod.coordination.v1.CancelAcquireResponse;
 import dev.synod.coordination.v1.CheckFencingTokenRequest;
 import dev.synod.coordination.v1.CheckFencingTokenResponse;
+import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
 import dev.synod.coordination.v1.CommitRequest;
@@ -34,12 +35,16 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.ReleaseLockResponse;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
+import dev.synod.coordination.v1.ReportStuckWorkResponse;
 import dev.synod.coordination.v1.ResignRequest;
 import dev.synod.coordination.v1.ResignResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import dev.synod.coordination.v1.TransferLeadershipResponse;
+import dev.synod.coordination.v1.TrimSessionRequest;
+import dev.synod.coordination.v1.TrimSessionResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
@@ -88,6 +93,9 @@ final class ScriptedSidecar implements AutoCloseable {
     final AtomicLong tokens = new AtomicLong(100);
     final List<CreateSessionRequest> created = new CopyOnWriteArrayList<>();
     final List<CloseSessionRequest> closed = new CopyOnWriteArrayList<>();
+    final List<TrimSessionRequest> trimmed = new CopyOnWriteArrayList<>();
+    final List<ReportStuckWorkRequest> stuck = new CopyOnWriteArrayList<>();
+    final List<ClientSocket> sockets = new CopyOnWriteArrayList<>();
     final List<AttachSessionRequest.Attach> attached = new CopyOnWriteArrayList<>();
     /** The generation of the next attachment. */
     volatile LongSupplier generation = GENERATIONS::incrementAndGet;
@@ -338,6 +346,19 @@ final class ScriptedSidecar implements AutoCloseable {
         }
 
         @Override
+        public void trimSession(TrimSessionRequest request, StreamObserver<TrimSessionResponse> out) {
+            trimmed.add(request);
+            answer(out, TrimSessionResponse.getDefaultInstance());
+        }
+
+        @Override
+        public void reportStuckWork(
+                ReportStuckWorkRequest request, StreamObserver<ReportStuckWorkResponse> out) {
+            stuck.add(request);
+            answer(out, ReportStuckWorkResponse.getDefaultInstance());
+        }
+
+        @Override
         public StreamObserver<AttachSessionRequest> attachSession(StreamObserver<AttachSessionResponse> raw) {
             StreamObserver<AttachSessionResponse> out = new OneAtATime<>(raw);
             return new StreamObserver<>() {
@@ -346,6 +367,9 @@ final class ScriptedSidecar implements AutoCloseable {
                     if (message.hasAttach()) {
                         attach(message.getAttach(), out);
                     } else {
+                        if (message.getHeartbeat().hasSocket()) {
+                            sockets.add(message.getHeartbeat().getSocket());
+                        }
                         heartbeats.incrementAndGet();
                         if (!silent) {
                             out.onNext(AttachSessionResponse.newBuilder().setHeartbeatReply(

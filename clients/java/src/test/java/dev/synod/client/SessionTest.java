@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
 import io.grpc.Status;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,17 +69,43 @@ class SessionTest {
     }
 
     @Test
-    void losesItsGuaranteeSoonAfterAResetUnlessItAttachesAgain() {
+    void keepsItsGuaranteeAfterAReset() {
         sidecar.ttl(Duration.ofHours(1));
         try (Coordination coordination = connected()) {
-            await().until(() -> sidecar.heartbeats.get() > 0); // it has named its socket
+            await().until(() -> !sidecar.sockets.isEmpty());
             sidecar.refuseAttach(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", false, 0));
 
             sidecar.resetStreams();
 
-            await().until(() -> coordination.session().guaranteedFor().isZero());
-            sidecar.refuseAttach(null);
-            await().until(() -> coordination.session().state() == SessionState.ACTIVE);
+            await().until(() -> seen.contains(SessionState.SUSPENDED));
+            time.pauseProcess(TimeUnit.MINUTES.toNanos(1));
+            int attempts = sidecar.attached.size();
+            await().until(() -> sidecar.attached.size() > attempts + 1);
+            assertThat(coordination.session().guaranteedFor()).isPositive();
+            assertThat(seen).doesNotContain(SessionState.JEOPARDY);
+        }
+    }
+
+    @Test
+    void itsWitnessIsBoundUntilItsLastWorkHasEnded() throws Exception {
+        Coordination coordination = connected();
+        LockHandle handle = coordination.lock("a").acquire();
+        await().until(() -> !sidecar.sockets.isEmpty());
+        int port = sidecar.sockets.get(0).getWitnessPort();
+
+        coordination.close();
+
+        assertThat(isBound(port)).isTrue();
+        handle.close();
+        await().until(() -> !isBound(port));
+    }
+
+    private static boolean isBound(int port) throws IOException {
+        try {
+            new DatagramSocket(port, InetAddress.getLoopbackAddress()).close();
+            return false;
+        } catch (BindException inUse) {
+            return true;
         }
     }
 

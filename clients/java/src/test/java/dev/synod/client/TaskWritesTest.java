@@ -19,7 +19,7 @@ class TaskWritesTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 

@@ -28,7 +28,7 @@ class UpdateTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 
@@ -121,9 +121,22 @@ class UpdateTest {
     }
 
     @Test
-    void anUpdateOfTheSameKeyInsideAFunctionGetsItsTurn() {
-        assertThat(values.update("k", outer -> values.update("k", inner -> Value.of("v"))))
-                .isEqualTo(Value.of("v"));
+    void aCallInsideTheFunctionOfAnotherOneIsRefusedAndStoresNothing() {
+        assertThatThrownBy(() -> values.update("k", outer -> values.update("j", inner -> Value.of("v"))))
+                .isInstanceOf(IllegalStateException.class).hasMessageContaining("nested");
+        assertThatThrownBy(() -> values.transact(outer -> values.transact(inner -> {
+            inner.put("k", Value.of("v"));
+            return 1;
+        }))).isInstanceOf(IllegalStateException.class).hasMessageContaining("nested");
+
+        assertThat(sidecar.put.requests()).isEmpty();
+        assertThat(sidecar.commit.requests()).isEmpty();
+        assertThat(values.update("k", old -> Value.of("v"))).isEqualTo(Value.of("v"));
+    }
+
+    @Test
+    void anEmptyListOfConditionsIsRefused() {
+        assertThatThrownBy(() -> values.commit().when()).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.ElectionEvent;
+import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Leader;
 import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.ObserveElectionResponse;
@@ -60,7 +61,7 @@ class WatchTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 
@@ -183,14 +184,14 @@ class WatchTest {
     }
 
     @Test
-    void canStartAtAFutureRevision() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), 50, recorder);
-        StreamObserver<WatchValuesResponse> first = stream();
-        first.onNext(begun(10));
-        first.onNext(changes(50, put("a/1", 50)));
+    void endsIfItWouldStartAtAFutureRevision() throws Exception {
+        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), 50, recorder);
 
-        await().untilAsserted(() -> assertThat(seen).containsExactly("a/1@50"));
-        assertThat(sidecar.watch.requests().get(0).getStartRevision()).isEqualTo(50);
+        stream().onNext(begun(10));
+
+        assertThatThrownBy(() -> watch.ended().get(1, TimeUnit.MINUTES)).cause().isInstanceOfSatisfying(
+                CoordinationException.class,
+                error -> assertThat(error.reason()).isEqualTo(ErrorReason.ERROR_REASON_REVISION_FUTURE));
     }
 
     @Test
@@ -329,9 +330,9 @@ class WatchTest {
     }
 
     @Test
-    void continuesAfterAnExceptionOfTheListener() throws Exception {
+    void endsWithTheExceptionOfItsListener() throws Exception {
         List<Long> revisions = new CopyOnWriteArrayList<>();
-        coordination.values().watch(KeyRange.prefix("a/"), new ValueListener() {
+        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), new ValueListener() {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {
                 revisions.add(revision);
@@ -345,7 +346,10 @@ class WatchTest {
         stream.onNext(changes(11, put("a/1", 11)));
         stream.onNext(changes(12, put("a/1", 12)));
 
-        await().untilAsserted(() -> assertThat(revisions).containsExactly(11L, 12L));
+        assertThatThrownBy(() -> watch.ended().get(1, TimeUnit.MINUTES))
+                .hasRootCauseMessage("the listener fails");
+        await().until(() -> sidecar.watch.cancelled().size() == 1);
+        assertThat(revisions).containsExactly(11L);
     }
 
     @Test

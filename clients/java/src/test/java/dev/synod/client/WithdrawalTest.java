@@ -27,7 +27,7 @@ class WithdrawalTest {
 
     @AfterEach
     void stop() {
-        coordination.close();
+        coordination.forceClose();
         sidecar.close();
     }
 

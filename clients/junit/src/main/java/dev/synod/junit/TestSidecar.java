@@ -4,7 +4,9 @@ import dev.synod.client.Coordination;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,11 +23,15 @@ public final class TestSidecar implements AutoCloseable {
     private static final int STOP_SECONDS_MAX = 30;
     private static final int OUTPUT_CHARS_MAX = 4096;
 
+    /** The clients of the test that runs on this thread. Other tests may run at the same time. */
+    private static final ThreadLocal<@Nullable Set<Coordination>> OF_TEST = new ThreadLocal<>();
+
     private static @Nullable TestSidecar shared;
 
     private final Process process;
     private final String endpoint;
     private final String httpEndpoint;
+    private final Set<Coordination> clients = ConcurrentHashMap.newKeySet();
 
     private TestSidecar(Process process, String addresses) {
         this.process = process;
@@ -80,6 +86,19 @@ public final class TestSidecar implements AutoCloseable {
         return shared;
     }
 
+    static void beginTest() {
+        OF_TEST.set(ConcurrentHashMap.newKeySet());
+    }
+
+    /** Frees all that the clients of the test still hold. */
+    static void endTest() {
+        Set<Coordination> own = OF_TEST.get();
+        OF_TEST.remove();
+        if (own != null) {
+            own.forEach(Coordination::forceClose);
+        }
+    }
+
     /** Reads until the process ends, because it would block on a full pipe. */
     private static void read(Process process, CompletableFuture<String> addresses) {
         StringBuilder said = new StringBuilder();
@@ -119,17 +138,20 @@ public final class TestSidecar implements AutoCloseable {
 
     /** Returns a builder for a client of this sidecar, on which you can set the TTL or the namespace. */
     public Coordination.Builder client() {
-        return Coordination.builder().endpoint(endpoint);
+        Set<Coordination> own = OF_TEST.get();
+        Coordination.Builder builder = Coordination.builder().endpoint(endpoint).onCreated(clients::add);
+        return own == null ? builder : builder.onCreated(own::add);
     }
 
-    /** Returns a new client of this sidecar. The caller closes it. */
+    /** Returns a new client of this sidecar, which closes it by force at its end. */
     public Coordination connect() {
         return client().connect();
     }
 
-    /** Stops the sidecar, and waits until it has ended. */
+    /** Closes its clients by force, stops the sidecar, and waits until it has ended. */
     @Override
     public void close() {
+        clients.forEach(Coordination::forceClose);
         try {
             process.getOutputStream().close();
             if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {

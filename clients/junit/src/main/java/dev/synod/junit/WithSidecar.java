@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * Spring, it also sets the property {@code synod.endpoint}.
  *
  * <p>All classes in a JVM share one sidecar, so values of earlier tests remain. For a new one, call
- * {@link TestSidecar#start}.
+ * {@link TestSidecar#start}. After each test, the clients that it has created are closed by force.
  */
 @Documented
 @Inherited

@@ -25,8 +25,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * }
  *
  * <p>After each test, the extension fails if a member has halted. It then undoes everything that was done to
- * members, so that the next test finds all of them ready. Locks, values and sessions stay as they are. At the
- * end, the extension closes the cluster.
+ * members, so that the next test finds all of them ready. It closes the clients that the test has created by
+ * force, which frees their locks. Values stay as they are. At the end, the extension closes the cluster.
  */
 public final class SynodExtension
         implements
@@ -93,7 +93,7 @@ public final class SynodExtension
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        started(context);
+        started(context).testClients().beginTest();
     }
 
     /**
@@ -123,8 +123,12 @@ public final class SynodExtension
     public void afterEach(ExtensionContext context) {
         TestCluster cluster = context.getStore(namespace).get(CLUSTER, TestCluster.class);
         if (cluster != null) {
-            cluster.check();
-            cluster.repair();
+            try {
+                cluster.check();
+                cluster.repair();
+            } finally {
+                cluster.testClients().endTest();
+            }
         }
     }
 

@@ -49,6 +49,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<TestMember> members = new ArrayList<>();
     private final List<MemberHalted> halts = new CopyOnWriteArrayList<>();
     private final @Nullable ClientFolder clients;
+    private final TestClients testClients = new TestClients();
     private volatile boolean closed;
 
     private TestCluster(Path folder, @Nullable ClientFolder clients) {
@@ -202,6 +203,10 @@ public final class TestCluster implements AutoCloseable {
 
     boolean hasRules() {
         return clients != null;
+    }
+
+    TestClients testClients() {
+        return testClients;
     }
 
     /** Connects a client to the member with this index; see {@link TestMember#connect}. */
@@ -430,13 +435,14 @@ public final class TestCluster implements AutoCloseable {
 
     // ---- end ----------------------------------------------------------------------------------------------
 
-    /** Ends all members and deletes their volumes. Close the clients first. */
+    /** Closes all its clients by force, ends all members, and deletes their volumes. */
     @Override
     public void close() {
         if (closed) {
             return;
         }
         closed = true;
+        testClients.close();
         members.forEach(TestMember::kill);
         members.forEach(member -> member.process().close());
         try {

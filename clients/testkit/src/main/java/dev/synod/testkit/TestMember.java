@@ -145,7 +145,7 @@ public final class TestMember {
     public Coordination.Builder client() {
         return cluster.hasRules()
                 ? client(ClientFolder.APPLICATION)
-                : Coordination.builder().endpoint(endpoint()).identity("client of " + name());
+                : cluster.testClients().builder().endpoint(endpoint()).identity("client of " + name());
     }
 
     /**
@@ -155,10 +155,11 @@ public final class TestMember {
      * @throws IllegalArgumentException if there is no such client, or the cluster has no rules
      */
     public Coordination.Builder client(String name) {
-        return Coordination.builder().endpoint(endpoint()).identity(name).tokenFile(cluster.tokenFile(name));
+        return cluster.testClients().builder().endpoint(endpoint()).identity(name)
+                .tokenFile(cluster.tokenFile(name));
     }
 
-    /** Connects a client with a session to this member. The caller must close it. */
+    /** Connects a client with a session to this member. The cluster closes it by force at its end. */
     public Coordination connect() {
         return client().connect();
     }

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -163,6 +164,20 @@ final class SynodExtensionTest {
             assertThat(cluster.leader()).isNotNull();
             assertThat(cluster.members()).allMatch(one -> one.state() == TestMember.State.RUNNING)
                     .noneMatch(TestMember::isPartitioned);
+        }
+    }
+
+    @Test
+    void theLocksOfATestAreFreedBeforeTheNextTest() {
+        passed(Forgetting.class, 2, 1);
+    }
+
+    @SynodTest
+    static final class Forgetting {
+        @RepeatedTest(2)
+        void forgetsItsLock(TestCluster cluster) throws InterruptedException {
+            SEEN.add(cluster);
+            assertThat(cluster.connect(0).lock("a").tryAcquire()).isPresent();
         }
     }
 

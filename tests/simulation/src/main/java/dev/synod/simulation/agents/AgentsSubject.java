@@ -1,7 +1,6 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.bytes.SeededRandom;
-import dev.synod.claim.Disconnect;
 import dev.synod.simulation.check.ConsensusOracle;
 import dev.synod.simulation.check.FrameOracle;
 import dev.synod.simulation.coordination.CoordinationMember;
@@ -74,8 +73,7 @@ public final class AgentsSubject implements Subject {
                     .with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
         }
         if (theme == Theme.HOLDS) {
-            knobs = knobs.with(Knob.GRACE, Disconnect.GRACE_NANOS)
-                    .with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
+            knobs = knobs.with(Knob.MEMBERS, Math.min(knobs.get(Knob.MEMBERS), 3));
         }
         return atMost(knobs, Knob.DELAY, 20);
     }

@@ -121,15 +121,6 @@ final class Application implements ClaimSession {
         return socket != null && socket.peer().host() instanceof MemberFrontend;
     }
 
-    /** Whether no proxy lies between it and its sidecars. */
-    boolean isDirect() {
-        return direct;
-    }
-
-    void endGuarantee() {
-        guaranteedUntilNanos = Math.min(guaranteedUntilNanos, pod.nowNanos());
-    }
-
     /** Completes its stream before it ends. */
     void sayGoodbye() {
         send(new Frame.Goodbye(stream));

@@ -2,25 +2,21 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.SessionMessage;
 import dev.synod.claim.CallError;
-import dev.synod.claim.Disconnect;
 import dev.synod.claim.SetQueue;
-import dev.synod.simulation.port.Knob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with a crowd of sets and keys. It runs the production {@link Disconnect}, and its work uses all
- * the time that this allows. It either attaches again after a break, as the Java client does for locks, or
- * its session has only one stream, as with {@code Hold}.
+ * A client with a crowd of sets and keys. Its work uses the whole guarantee, also after its connection has
+ * broken. It either attaches again after a break, as the Java client does for locks, or its session has only
+ * one stream.
  */
 final class HoldClient implements SessionOwner {
     static final String KEEPS_GUARANTEE = "holds: a guarantee outlasts its connection";
-    static final String LOSES_GUARANTEE = "holds: a guarantee ends with its connection";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
-    private static final CallError BREAK = new CallError("UNAVAILABLE", "", "", false, null);
 
     private final HoldPods holds;
     private final Pods pods;
@@ -29,10 +25,10 @@ final class HoldClient implements SessionOwner {
     private final boolean attachesAgain;
     private final int worksMax;
     private final List<HoldWork> works = new ArrayList<>();
-    private @Nullable Home home;
+    /** The connection over which the session was attached last. */
+    private @Nullable Socket home;
     private long started;
     private long guaranteedMillis;
-    private long noticesResetByNanos;
     private boolean isStopped;
 
     HoldClient(HoldPods holds, PromiseOracle promises) {
@@ -107,19 +103,14 @@ final class HoldClient implements SessionOwner {
 
     // ---- faults -------------------------------------------------------------------------------------------
 
-    /** A paused process cannot stop its work in time, so a reset and a pause never overlap. */
     void reset() {
-        long nowNanos = pods.outside().facts().nowNanos();
-        if (home != null && session.pod().pausedUntilNanos() < nowNanos) {
-            noticesResetByNanos = nowNanos + Disconnect.GRACE_NANOS;
-            home.socket.reset();
+        if (home != null) {
+            home.reset();
         }
     }
 
     void pause(long nanos) {
-        if (pods.outside().facts().nowNanos() > noticesResetByNanos) {
-            session.pod().pause(nanos);
-        }
+        session.pod().pause(nanos);
     }
 
     // ---- from the session ---------------------------------------------------------------------------------
@@ -131,21 +122,15 @@ final class HoldClient implements SessionOwner {
 
     @Override
     public void received(Socket socket, boolean isCurrent, Frame frame) {
-        boolean isHome = home != null && home.socket == socket;
-        if (!isHome && isCurrent && frame instanceof Frame.Message(long _, SessionMessage.Attached _)) {
-            if (home != null) {
-                home.disconnect.cancel();
+        if (isCurrent && frame instanceof Frame.Message(long _, SessionMessage.Attached _)) {
+            home = socket;
+        } else if (home == socket && frame instanceof Frame.Closed) {
+            if (session.reliesForNanos() > 0) {
+                pods.count(KEEPS_GUARANTEE);
             }
-            home = new Home(socket);
-            home.disconnect.socketNamed();
-        } else if (home != null && isHome && frame instanceof Frame.Closed) {
-            home.disconnect.streamEnded(BREAK);
             if (attachesAgain && isCurrent) {
                 after(25 + pods.random().below(25), session::moveIfClosed);
             }
-        } else if (home != null && isHome && !session.isDirect()
-                && frame instanceof Frame.Message(long _, SessionMessage.HeartbeatReply _)) {
-            home.disconnect.socketDiffers();
         }
     }
 
@@ -180,41 +165,5 @@ final class HoldClient implements SessionOwner {
     @Override
     public String toString() {
         return session.pod().toString();
-    }
-
-    /** The connection over which the session was attached last. */
-    private final class Home implements Disconnect.Owner {
-        final Socket socket;
-        final Disconnect disconnect;
-
-        Home(Socket socket) {
-            this.socket = socket;
-            this.disconnect = attachesAgain
-                    ? Disconnect.ofAttachment(pods.knobs().get(Knob.GRACE), this)
-                    : Disconnect.ofHolds(this);
-        }
-
-        @Override
-        public long nowNanos() {
-            return session.nowNanos();
-        }
-
-        @Override
-        public Runnable schedule(long delayNanos, Runnable task) {
-            return session.schedule(delayNanos, task);
-        }
-
-        @Override
-        public boolean isRefused() {
-            return !socket.peer().host().isAlive();
-        }
-
-        @Override
-        public void decided(boolean keepsGuarantee) {
-            pods.count(keepsGuarantee ? KEEPS_GUARANTEE : LOSES_GUARANTEE);
-            if (!keepsGuarantee) {
-                session.endGuarantee();
-            }
-        }
     }
 }

@@ -68,8 +68,7 @@ final class HoldPods {
     static List<String> effects() {
         return Stream.concat(Arrays.stream(HoldFault.values()).map(HoldFault::text),
                 Stream.of(CallLimits.CONNECTION_FULL, CallLimits.SIDECAR_FULL, CallLimits.NO_WATCH,
-                        HoldClient.KEEPS_GUARANTEE, HoldClient.LOSES_GUARANTEE, SetWork.GRANTED,
-                        SetWork.LOSES,
+                        HoldClient.KEEPS_GUARANTEE, SetWork.GRANTED, SetWork.LOSES,
                         KeyWork.GRANTED, KeyWork.LOSES, KeyWork.UNCERTAIN))
                 .toList();
     }

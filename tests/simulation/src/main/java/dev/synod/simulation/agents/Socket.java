@@ -96,14 +96,10 @@ final class Socket {
         }
     }
 
-    /** Resets the connection of this client. To its sidecar, that looks like the death of the client. */
+    /** Resets the connection of this client. Its witness shows the sidecar that the client still lives. */
     void reset() {
         cut(true);
-        if (!peer.cut) {
-            peer.inbound.clear();
-            peer.add(new Frame.Closed(true));
-            peer.cut = true;
-        }
+        peer.cut(true);
     }
 
     private void add(Frame frame) {
