@@ -38,7 +38,8 @@ async function keep(id, acquire) {
   }, 10);
 }
 
-// The steps stand for a task that the block has started. Only the signal or a normal end stops them.
+// The steps stand for a task that the block has started. Only a signal or a normal end stops them.
+// Nothing can cancel a promise, so a program passes the signal of its call to its work itself.
 async function runBlock(id, enter, cancel, cancelled) {
   let steps = undefined;
   let end = undefined;
@@ -49,11 +50,12 @@ async function runBlock(id, enter, cancel, cancelled) {
   const left = enter(async ({ token, signal }) => {
     emit(id, "granted", { token: Number(token) });
     steps = setInterval(() => {
-      emit(id, signal.aborted ? "signal" : "step");
-      if (signal.aborted) clearInterval(steps);
+      const mustStop = signal.aborted || cancelled?.aborted;
+      emit(id, mustStop ? "signal" : "step");
+      if (mustStop) clearInterval(steps);
     }, 10);
     await ended;
-    cancelled?.throwIfAborted(); // nothing else can cancel a promise
+    cancelled?.throwIfAborted();
     clearInterval(steps);
     return signal;
   });
@@ -67,13 +69,13 @@ async function runBlock(id, enter, cancel, cancelled) {
 }
 
 // Only the first block lasts, and it ignores its signal.
-function hang(id) {
+function hang(id, cancelled = []) {
   let isFirst = true;
   return async ({ token, signal }) => {
     if (!isFirst) return;
     isFirst = false;
     emit(id, "granted", { token: Number(token) });
-    signal.addEventListener("abort", () => emit(id, "signal"));
+    void Promise.race([signal, ...cancelled].map((each) => once(each, "abort"))).then(() => emit(id, "signal"));
     await new Promise((resolve) => releases.set(id, resolve));
   };
 }
@@ -104,7 +106,7 @@ const commands = {
     const stop = new AbortController();
     blocks.set(id, { cancel: () => stop.abort() });
     const options = { finishWithinMs: 0, timeLimitMs: Number(limitMs) || undefined, signal: stop.signal };
-    return clients.get(client).runJob(name, "@every 2s", options, hang(id));
+    return clients.get(client).runJob(name, "@every 2s", options, hang(id, [stop.signal]));
   },
   lock: (id, client, name, ms) =>
     keep(id, (signal) => clients.get(client).lock(name, { signal, waitMs: ms === "-1" ? Infinity : Number(ms) })),
