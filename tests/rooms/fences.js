@@ -1,14 +1,17 @@
-// Runs the SQL of the manual on PostgreSQL, with real tokens and an owner that is frozen until it has lost its hold.
+// Runs the SQL of the manual on PostgreSQL and MariaDB, with real tokens and an owner that is frozen until it has lost
+// its hold.
 import assert from "node:assert/strict";
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { APP, check, DATABASE_URL, startMembers, startPostgres } from "./processes.js";
+import { onMariaDb } from "./app/mariadb.js";
+import { APP, check, DATABASE_URL, startMariaDb, startMembers, startPostgres } from "./processes.js";
 
-/** Returns the statements in all blocks of SQL on a page. */
-function statementsOf(page) {
+/** Returns the statements in the blocks of SQL on a page that begin with this comment. */
+function statementsOf(page, comment = "") {
     const blocks = readFileSync(`${process.env.ROOMS_TREE}/docs/use/${page}`, "utf8").matchAll(/```sql\n(.*?)```/gs);
-    const sql = [...blocks].map((block) => block[1].replace(/--.*/g, "")).join("");
+    const wanted = [...blocks].map((block) => block[1]).filter((block) => block.startsWith(comment));
+    const sql = wanted.join("").replace(/--.*/g, "");
     return sql.split(";").filter((statement) => statement.trim());
 }
 
@@ -24,8 +27,8 @@ async function holder(kind, name) {
     const { token } = await answer();
     return {
         child,
-        run(sql, parameters) {
-            child.send(bind(sql, { ...parameters, token }));
+        run(sql, parameters = {}, toQuery = bind) {
+            child.send(toQuery(sql, { ...parameters, token }));
             return answer();
         },
     };
@@ -41,23 +44,82 @@ async function afterFreeze(kind, name, before, after) {
     await after(old, next);
 }
 
-const [{ db }] = await Promise.all([startPostgres(), startMembers(1)]);
-const [createReport, writeReport, readReport, ...otherReports] = statementsOf("guarantees.md");
+const [{ db }, socket] = await Promise.all([startPostgres(), startMariaDb(), startMembers(1)]);
+const [createReport, writeReport, readReport, ...otherReports] = statementsOf("guarantees.md", "-- PostgreSQL\n");
+const [createMaria, writeMaria, claimMaria, readMaria, ...otherMaria] = statementsOf("guarantees.md", "-- MySQL");
 const [createPositions, claimPositions, readPositions, advance, ...otherPositions] = statementsOf("groups.md");
-assert.deepEqual([...otherReports, ...otherPositions], [], "the manual has SQL without a test");
+assert.deepEqual([...otherReports, ...otherMaria, ...otherPositions], [], "the manual has SQL without a test");
+assert.equal(statementsOf("guarantees.md").length, 7, "guarantees.md has SQL that does not name its database");
 await db.query(createReport);
 await db.query(createPositions);
+await onMariaDb(socket, createMaria);
 
-const storedBody = async (id) => (await db.query("SELECT body FROM report WHERE id = $1", [id])).rows[0].body;
-const write = async (owner, id, body) => (await owner.run(writeReport, { id, body })).rowCount;
-const read = async (owner, id) => (await owner.run(readReport, { id })).rows;
+const SELECT = "SELECT body FROM report WHERE id = :id";
 
-function checkReport(name, id, after) {
+const postgres = {
+    name: "PostgreSQL",
+    select: async (owner, id) => (await owner.run(SELECT, { id })).rows[0].body,
+    write: async (owner, id, body) => (await owner.run(writeReport, { id, body })).rowCount,
+    read: async (owner, id) => (await owner.run(readReport, { id })).rows,
+};
+
+const mariaDb = {
+    name: "MariaDB",
+    select: async (owner, id) => (await owner.run(SELECT, { id }, inline)).rows[0].body,
+    async write(owner, id, body) {
+        const { found, changed } = await owner.run(writeMaria, { id, body }, inline);
+        assert.equal(changed, found, "the result depends on the rows that the driver counts");
+        return found;
+    },
+    async read(owner, id) {
+        await owner.run(claimMaria, { id }, inline);
+        return (await owner.run(readMaria, { id }, inline)).rows;
+    },
+};
+
+/** Replaces names such as :token by their values for MariaDB. No value of these tests has a quote. */
+function inline(sql, parameters) {
+    const literal = (name) => (name === "body" ? `'${parameters.body}'` : parameters[name]);
+    return { socket, text: sql.replace(/:(\w+)/g, (_, name) => literal(name)) };
+}
+
+function checkReport({ name: database, read, write }, name, id, after) {
     async function before(old) {
         assert.deepEqual(await read(old, id), [{ body: null }]);
         assert.equal(await write(old, id, "first"), 1);
+        assert.equal(await write(old, id, "first"), 1, "a holder can repeat a write");
+        assert.deepEqual(await read(old, id), [{ body: "first" }], "a holder can repeat a read");
     }
-    return check(`guarantees.md: ${name}`, () => afterFreeze("lock", `report-${id}`, before, after));
+    return check(`guarantees.md, ${database}: ${name}`, () => afterFreeze("lock", `${database}-${id}`, before, after));
+}
+
+function checkReports(store) {
+    const { select, write, read } = store;
+    return [
+        checkReport(store, "a write of the new holder refuses the late write", 1, async (old, next) => {
+            assert.equal(await write(next, 1, "new"), 1);
+            assert.equal(await write(old, 1, "late"), 0);
+            assert.equal(await select(next, 1), "new");
+        }),
+        checkReport(store, "a read that stores the token refuses the late write and read", 2, async (old, next) => {
+            assert.deepEqual(await read(next, 2), [{ body: "first" }]);
+            assert.equal(await write(old, 2, "late"), 0);
+            assert.deepEqual(await read(old, 2), []);
+            assert.equal(await write(old, 2, "late"), 0);
+            assert.equal(await write(next, 2, "first, new"), 1);
+            assert.equal(await select(next, 2), "first, new");
+        }),
+        checkReport(store, "the new holder reads a late write that comes first", 3, async (old, next) => {
+            assert.equal(await write(old, 3, "late"), 1);
+            assert.deepEqual(await read(next, 3), [{ body: "late" }]);
+        }),
+        checkReport(store, "after a plain SELECT, the late write succeeds and is then lost", 4, async (old, next) => {
+            const body = await select(next, 4);
+            assert.equal(await write(old, 4, "first, late"), 1);
+            assert.equal(await write(next, 4, `${body}, new`), 1);
+            assert.equal(await select(next, 4), "first, new");
+        }),
+    ];
 }
 
 /** Each check has one tenant, which is alone in its shard. */
@@ -79,27 +141,18 @@ function checkPositions(name, shard, after) {
 }
 
 await Promise.all([
-    checkReport("a write of the new holder refuses the late write", 1, async (old, next) => {
-        assert.equal(await write(next, 1, "new"), 1);
-        assert.equal(await write(old, 1, "late"), 0);
-        assert.equal(await storedBody(1), "new");
-    }),
-    checkReport("a read that stores the token refuses the late write and the late read", 2, async (old, next) => {
-        assert.deepEqual(await read(next, 2), [{ body: "first" }]);
-        assert.equal(await write(old, 2, "late"), 0);
-        assert.deepEqual(await read(old, 2), []);
-        assert.equal(await write(next, 2, "first, new"), 1);
-        assert.equal(await storedBody(2), "first, new");
-    }),
-    checkReport("the new holder reads a late write that comes first", 3, async (old, next) => {
-        assert.equal(await write(old, 3, "late"), 1);
-        assert.deepEqual(await read(next, 3), [{ body: "late" }]);
-    }),
-    checkReport("after a plain SELECT, the late write succeeds and is then lost", 4, async (old, next) => {
-        const { rows } = await next.run("SELECT body FROM report WHERE id = :id", { id: 4 });
-        assert.equal(await write(old, 4, "first, late"), 1);
-        assert.equal(await write(next, 4, `${rows[0].body}, new`), 1);
-        assert.equal(await storedBody(4), "first, new");
+    ...checkReports(postgres),
+    ...checkReports(mariaDb),
+    checkReport(postgres, "the new holder gets the error 40001, and succeeds when it repeats", 5, async (old, next) => {
+        await next.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+        await postgres.select(next, 5);
+        assert.equal(await postgres.write(old, 5, "late"), 1);
+        assert.deepEqual(await next.run(readReport, { id: 5 }), { code: "40001" });
+        await next.run("ROLLBACK");
+        await next.run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+        assert.deepEqual(await postgres.read(next, 5), [{ body: "late" }]);
+        await next.run("COMMIT");
+        assert.equal(await postgres.write(old, 5, "later"), 0);
     }),
     checkPositions("a block that stores its token first refuses the late write", 1, async (steps, old, next) => {
         await steps.claim(next);

@@ -1,9 +1,10 @@
 // Starts the servers of a test. They all end with the namespace that tests/rooms/run has created for it.
-import { execFileSync, spawn } from "node:child_process";
+import { execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chownSync, mkdtempSync, openSync, readdirSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import pg from "pg";
 
 const PATIENCE_MS = 120_000;
@@ -84,6 +85,18 @@ export async function startPostgres() {
     };
     await postgres.start();
     return postgres;
+}
+
+/** Returns the socket of a new server with the database "test". It has no port, and no users. */
+export async function startMariaDb() {
+    const folder = mkdtempSync(`${ROOMS_WORK}/mariadb-`);
+    const socket = `${folder}/socket`;
+    const options = ["--user=root", "--skip-grant-tables", "--skip-networking", "--innodb-log-file-size=8M"];
+    start("mariadb", "mariadbd", ["--no-defaults", `--datadir=${folder}`, `--socket=${socket}`, ...options]);
+    await until("MariaDB", () =>
+        promisify(execFile)("mariadb", ["--no-defaults", `--socket=${socket}`, "--execute=CREATE DATABASE test"]),
+    );
+    return socket;
 }
 
 /** Calls the native API at an HTTP port. */
