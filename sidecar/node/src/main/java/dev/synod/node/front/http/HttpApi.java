@@ -121,12 +121,14 @@ public final class HttpApi {
      */
     public CompletableFuture<HttpReply> probe(String method, String uri) {
         try {
-            HttpCall request = HttpCall.of(method, uri, null, Bytes.EMPTY, null);
-            return request.path().size() > 3 && request.path().getFirst().equals("v1")
-                    && request.path().get(1).equals("elections")
-                    && request.path().getLast().equals("is-leader")
-                            ? probes.elections(request).thenApply(HttpApi::statusAlone)
-                            : Routes.now(Routes.nowhere());
+            HttpCall request = HttpCall.of(method, uri, null, false, Bytes.EMPTY, null);
+            if (Route.of(request) != Route.ELECTIONS || !request.asks("is-leader")) {
+                return Routes.now(Routes.nowhere());
+            }
+            String mistake = Mistakes.inCall(request);
+            return mistake == null
+                    ? probes.elections(request).thenApply(HttpApi::statusAlone)
+                    : Routes.badRequest(mistake);
         } catch (IllegalArgumentException e) {
             return Routes.now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
                     "the path or query has an invalid encoding: " + e.getMessage()));

@@ -186,20 +186,26 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (foreign != null) {
             return Routes.now(foreign);
         }
+        // Only the client libraries send this header.
+        boolean resumes = request.headers().contains(Resumption.HEADER, "true", true);
         HttpCall asked;
         try {
             asked = HttpCall.of(request.method().name(), request.uri(),
-                    request.headers().get(HttpHeaderNames.AUTHORIZATION),
+                    request.headers().get(HttpHeaderNames.AUTHORIZATION), resumes,
                     Bytes.of(ByteBufUtil.getBytes(request.content())), share);
         } catch (IllegalArgumentException e) {
             return Routes.now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED",
                     "the path or query has an invalid encoding: " + e.getMessage()));
         }
+        String mistake = Mistakes.inHeaders(request.headers());
+        mistake = mistake == null ? Mistakes.inCall(asked) : mistake;
+        if (mistake != null) {
+            return Routes.badRequest(mistake);
+        }
         Route route = Route.of(asked);
         if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
             if (route == Route.WATCH || route == Route.CHANGES || route == Route.OBSERVE
                     || route == Route.OBSERVE_GROUP) {
-                boolean resumes = request.headers().contains(Resumption.HEADER, "true", true);
                 return handOver(context,
                         new WatchConnection(streams, context.channel(), asked, resumes, share));
             }

@@ -1,5 +1,6 @@
 package dev.synod.node.front.http;
 
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,20 @@ enum Route {
     OBSERVE_GROUP,
     /** {@code /v1/{Service}/{Method}}: all unary methods. */
     METHOD;
+
+    /** The parameters that a request for this route may have. */
+    List<String> parameters(HttpCall request) {
+        return switch (this) {
+            case ELECTIONS -> request.asks("is-leader") ? List.of("namespace", "identity") : List.of("namespace");
+            case LOCKS -> request.asks("check-token") ? List.of("namespace", "token") : List.of("namespace");
+            case VALUES -> request.method().equals("GET")
+                    ? List.of("namespace")
+                    : List.of("namespace", "if_mod_revision");
+            case CHANGES -> List.of("namespace", "start_revision");
+            case WATCH, OBSERVE, OBSERVE_GROUP -> List.of("namespace");
+            case STATUS, HOLD, METHOD -> List.of();
+        };
+    }
 
     /** Null if the path has no route. */
     static @Nullable Route of(HttpCall request) {

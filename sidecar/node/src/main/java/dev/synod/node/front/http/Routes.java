@@ -108,7 +108,7 @@ final class Routes {
         return request.method().equals("GET") ? badRequest(text) : notAllowed(request, "GET");
     }
 
-    private static CompletableFuture<HttpReply> badRequest(String text) {
+    static CompletableFuture<HttpReply> badRequest(String text) {
         return now(HttpErrors.of(400, Status.Code.INVALID_ARGUMENT, "MALFORMED", text));
     }
 
@@ -139,7 +139,7 @@ final class Routes {
             return notAllowed(request, "GET");
         }
         int parts = request.path().size();
-        boolean question = parts > 3 && request.path().getLast().equals("is-leader");
+        boolean question = request.asks("is-leader");
         String name = request.name(2, question ? parts - 1 : parts);
         var read = GetLeaderRequest.newBuilder()
                 .setNamespace(request.parameter("namespace")).setName(name).build();
@@ -181,7 +181,7 @@ final class Routes {
 
     private CompletableFuture<HttpReply> locks(HttpCall request) {
         int parts = request.path().size();
-        if (parts > 3 && request.path().getLast().equals("check-token")) {
+        if (request.asks("check-token")) {
             return request.method().equals("POST")
                     ? checkToken(request, request.name(2, parts - 1))
                     : notAllowed(request, "POST");
@@ -200,7 +200,7 @@ final class Routes {
         try {
             token = token(request);
         } catch (InvalidProtocolBufferException | NumberFormatException e) {
-            return badRequest("the token is not a whole number; send {\"token\": 41}, or ?token=41");
+            return badRequest("the request needs one token, as a whole number; send either {\"token\": 41} or ?token=41");
         }
         var check = CheckFencingTokenRequest.newBuilder()
                 .setNamespace(request.parameter("namespace"))
@@ -213,11 +213,16 @@ final class Routes {
 
     private static long token(HttpCall request) throws InvalidProtocolBufferException {
         String parameter = request.parameter("token");
-        if (!parameter.isEmpty()) {
+        String json = text(request.body());
+        var body = Struct.newBuilder();
+        JsonFormat.parser().merge(json.isBlank() ? "{}" : json, body);
+        if (!parameter.isEmpty() && body.getFieldsCount() == 0) {
             return Long.parseLong(parameter);
         }
-        var body = Struct.newBuilder();
-        JsonFormat.parser().merge(text(request.body()), body);
+        if (!parameter.isEmpty() || body.getFieldsCount() != 1 || !body.containsFields("token")
+                || Mistakes.inBody(json, false) != null) {
+            throw new InvalidProtocolBufferException("not exactly one token");
+        }
         Value token = body.getFieldsOrDefault("token", Value.getDefaultInstance());
         double number = token.getNumberValue();
         if (token.hasStringValue()) {
@@ -245,8 +250,7 @@ final class Routes {
         String key = request.name(2, request.path().size());
         String namespace = request.parameter("namespace");
         String at = request.parameter("if_mod_revision");
-        // An empty condition, such as from an unset variable of a script, must not become no condition.
-        boolean conditional = request.query().containsKey("if_mod_revision");
+        boolean conditional = !at.isEmpty();
         long revision;
         try {
             revision = conditional ? Long.parseLong(at) : 0;
@@ -351,17 +355,22 @@ final class Routes {
             return now(HttpErrors.of(501, Status.Code.UNIMPLEMENTED, "STREAM",
                     name + " is a stream, which HTTP/JSON does not support; use gRPC on port 7400"));
         }
-        String body = text(request.body());
+        String given = text(request.body());
+        String body = given.isBlank() ? "{}" : given;
         String tooLong = Numbers.tooLong(body, schema.getInputType());
         if (tooLong != null) {
             return badRequest("the number of " + tooLong + " is too long; allowed: numbers of 64 bits");
         }
         var message = DynamicMessage.newBuilder(schema.getInputType());
         try {
-            JsonFormat.parser().merge(body.isBlank() ? "{}" : body, message);
+            JsonFormat.parser().merge(body, message);
         } catch (InvalidProtocolBufferException e) {
             return badRequest("the body is not a valid " + schema.getInputType().getFullName() + " in JSON: "
                     + e.getMessage());
+        }
+        String mistake = Mistakes.inBody(body, request.writesDefaults());
+        if (mistake != null) {
+            return badRequest(mistake);
         }
         return reply(services.call(name, message.build().toByteArray(), headers(request), request.share()),
                 bytes -> new HttpReply(200, json(schema.getOutputType(), bytes)));

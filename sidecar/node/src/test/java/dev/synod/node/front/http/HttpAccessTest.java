@@ -66,7 +66,7 @@ class HttpAccessTest {
 
     private int status(String method, String path, String token) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .method(method, BodyPublishers.ofString(method.equals("GET") ? "" : "{}"));
+                .method(method, BodyPublishers.ofString(method.equals("POST") ? "{}" : ""));
         if (!token.isEmpty()) {
             request.header("Authorization", "Bearer " + token);
         }
@@ -107,6 +107,7 @@ class HttpAccessTest {
         assertThat(open).containsExactlyInAnyOrder("SessionService/CreateSession",
                 "SessionService/CloseSession", "AccessService/WhoAmI", "AccessService/CheckAccess",
                 "OverviewService/GetOverview", // which shows only what the client may read
+                "SessionService/ReportStuckWork", // which has no fences, so it is invalid
                 "ValueService/Commit"); // which is empty, so this does nothing
     }
 }

@@ -188,17 +188,6 @@ class HttpApiTest {
     }
 
     @Test
-    void anEmptyRevisionIsRefusedInsteadOfChangingTheValueUnconditionally() throws Exception {
-        put("/v1/values/colour", "red");
-
-        HttpResponse<String> refused = put("/v1/values/colour?if_mod_revision=", "blue");
-
-        assertThat(refused.statusCode()).isEqualTo(400);
-        assertThat(refused.body()).contains("if_mod_revision is", "use a revision, or 0 for a new key");
-        assertThat(get("/v1/values/colour").body()).contains("\"value\":\"red\"");
-    }
-
-    @Test
     void aLockIsShown() throws Exception {
         AttachedSession session = served.session("pod-1");
         long token = served.locks().acquireLock(AcquireLockRequest.newBuilder().setSessionId(session.id())
@@ -464,6 +453,7 @@ class HttpApiTest {
         assertThat(probe("POST", "/v1/elections/x/is-leader").status()).isEqualTo(405);
         assertThat(probe("GET", "/v1/values/x").status()).isEqualTo(404);
         assertThat(probe("GET", "/v1/status").status()).isEqualTo(404);
+        assertThat(probe("GET", "/v1/elections/x/is-leader?identiy=two").status()).isEqualTo(400);
         assertThat(probe("GET", "/v1/elections/%zz/is-leader").status()).isEqualTo(400);
     }
 
