@@ -303,6 +303,13 @@ groups:
         annotations:
           summary: "The client {{ $labels.client }} has held a lock of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} for {{ $value | humanizeDuration }}."
           runbook_url: docs/operate/alerts.md#synodlockheldtoolong
+      - alert: SynodWorkStuck
+        expr: max by (namespace, synod_dev_cluster, kind, work_namespace, work_name) (synod_work_stuck) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ if $labels.work_name }}The {{ $labels.kind }}{{ if eq $labels.kind `shard` }} of the group{{ end }} {{ $labels.work_namespace }}/{{ $labels.work_name }}{{ else }}A lock{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is blocked by work that was told to stop, but still runs."
+          runbook_url: docs/operate/alerts.md#synodworkstuck
       - alert: SynodJobFailed
         expr: synod:job_state{state="failed"}
         for: 1m

@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -21,6 +22,67 @@ const (
 	// Verify that runtime/protoimpl is sufficiently up-to-date.
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
+
+// What the work holds.
+type StuckWork_Kind int32
+
+const (
+	// Not used.
+	StuckWork_KIND_UNSPECIFIED StuckWork_Kind = 0
+	// A lock.
+	StuckWork_KIND_LOCK StuckWork_Kind = 1
+	// The leadership of an election.
+	StuckWork_KIND_ELECTION StuckWork_Kind = 2
+	// A run of a job.
+	StuckWork_KIND_JOB StuckWork_Kind = 3
+	// A shard of a group.
+	StuckWork_KIND_SHARD StuckWork_Kind = 4
+)
+
+// Enum value maps for StuckWork_Kind.
+var (
+	StuckWork_Kind_name = map[int32]string{
+		0: "KIND_UNSPECIFIED",
+		1: "KIND_LOCK",
+		2: "KIND_ELECTION",
+		3: "KIND_JOB",
+		4: "KIND_SHARD",
+	}
+	StuckWork_Kind_value = map[string]int32{
+		"KIND_UNSPECIFIED": 0,
+		"KIND_LOCK":        1,
+		"KIND_ELECTION":    2,
+		"KIND_JOB":         3,
+		"KIND_SHARD":       4,
+	}
+)
+
+func (x StuckWork_Kind) Enum() *StuckWork_Kind {
+	p := new(StuckWork_Kind)
+	*p = x
+	return p
+}
+
+func (x StuckWork_Kind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (StuckWork_Kind) Descriptor() protoreflect.EnumDescriptor {
+	return file_synod_coordination_v1_overview_service_proto_enumTypes[0].Descriptor()
+}
+
+func (StuckWork_Kind) Type() protoreflect.EnumType {
+	return &file_synod_coordination_v1_overview_service_proto_enumTypes[0]
+}
+
+func (x StuckWork_Kind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use StuckWork_Kind.Descriptor instead.
+func (StuckWork_Kind) EnumDescriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{4, 0}
+}
 
 // A request for an overview.
 type GetOverviewRequest struct {
@@ -106,8 +168,12 @@ type GetOverviewResponse struct {
 	MoreGroups bool `protobuf:"varint,16,opt,name=more_groups,json=moreGroups,proto3" json:"more_groups,omitempty"`
 	// Whether the member knows groups; false before release 0.8.0.
 	GroupsSupported bool `protobuf:"varint,17,opt,name=groups_supported,json=groupsSupported,proto3" json:"groups_supported,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The stuck work, sorted by namespace and token.
+	StuckWork []*StuckWork `protobuf:"bytes,18,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
+	// Whether there may be further stuck work.
+	MoreStuckWork bool `protobuf:"varint,19,opt,name=more_stuck_work,json=moreStuckWork,proto3" json:"more_stuck_work,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetOverviewResponse) Reset() {
@@ -259,6 +325,230 @@ func (x *GetOverviewResponse) GetGroupsSupported() bool {
 	return false
 }
 
+func (x *GetOverviewResponse) GetStuckWork() []*StuckWork {
+	if x != nil {
+		return x.StuckWork
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetMoreStuckWork() bool {
+	if x != nil {
+		return x.MoreStuckWork
+	}
+	return false
+}
+
+// A request to list stuck work.
+type ListStuckWorkRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The namespace; empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// Lists only work whose name or lock has this prefix; empty for all.
+	Prefix        string `protobuf:"bytes,2,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListStuckWorkRequest) Reset() {
+	*x = ListStuckWorkRequest{}
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListStuckWorkRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListStuckWorkRequest) ProtoMessage() {}
+
+func (x *ListStuckWorkRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListStuckWorkRequest.ProtoReflect.Descriptor instead.
+func (*ListStuckWorkRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *ListStuckWorkRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ListStuckWorkRequest) GetPrefix() string {
+	if x != nil {
+		return x.Prefix
+	}
+	return ""
+}
+
+// The result of ListStuckWork.
+type ListStuckWorkResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Sorted by token. A namespace has at most 1,024 reports.
+	StuckWork     []*StuckWork `protobuf:"bytes,1,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListStuckWorkResponse) Reset() {
+	*x = ListStuckWorkResponse{}
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListStuckWorkResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListStuckWorkResponse) ProtoMessage() {}
+
+func (x *ListStuckWorkResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListStuckWorkResponse.ProtoReflect.Descriptor instead.
+func (*ListStuckWorkResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *ListStuckWorkResponse) GetStuckWork() []*StuckWork {
+	if x != nil {
+		return x.StuckWork
+	}
+	return nil
+}
+
+// Work that was told to stop, but still runs, and so keeps its hold.
+type StuckWork struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The namespace.
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The kind of the hold.
+	Kind StuckWork_Kind `protobuf:"varint,2,opt,name=kind,proto3,enum=synod.coordination.v1.StuckWork_Kind" json:"kind,omitempty"`
+	// The name of the lock, election, job or group, without its namespace.
+	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
+	// The number of the shard; 0 for other kinds.
+	Shard int32 `protobuf:"varint,4,opt,name=shard,proto3" json:"shard,omitempty"`
+	// The name of the lock that is held, without its namespace; empty for an election.
+	Lock string `protobuf:"bytes,5,opt,name=lock,proto3" json:"lock,omitempty"`
+	// The holder, with the same labels as in an overview.
+	Claimant *Claimant `protobuf:"bytes,6,opt,name=claimant,proto3" json:"claimant,omitempty"`
+	// The fencing token of the hold.
+	FencingToken int64 `protobuf:"varint,7,opt,name=fencing_token,json=fencingToken,proto3" json:"fencing_token,omitempty"`
+	// When the work was first reported, by the clock of a member. It got its signal about one TTL earlier.
+	Since         *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=since,proto3" json:"since,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StuckWork) Reset() {
+	*x = StuckWork{}
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StuckWork) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StuckWork) ProtoMessage() {}
+
+func (x *StuckWork) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StuckWork.ProtoReflect.Descriptor instead.
+func (*StuckWork) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *StuckWork) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *StuckWork) GetKind() StuckWork_Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return StuckWork_KIND_UNSPECIFIED
+}
+
+func (x *StuckWork) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *StuckWork) GetShard() int32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *StuckWork) GetLock() string {
+	if x != nil {
+		return x.Lock
+	}
+	return ""
+}
+
+func (x *StuckWork) GetClaimant() *Claimant {
+	if x != nil {
+		return x.Claimant
+	}
+	return nil
+}
+
+func (x *StuckWork) GetFencingToken() int64 {
+	if x != nil {
+		return x.FencingToken
+	}
+	return 0
+}
+
+func (x *StuckWork) GetSince() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Since
+	}
+	return nil
+}
+
 // A member of the cluster.
 type GetOverviewResponse_Member struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -280,7 +570,7 @@ type GetOverviewResponse_Member struct {
 
 func (x *GetOverviewResponse_Member) Reset() {
 	*x = GetOverviewResponse_Member{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -292,7 +582,7 @@ func (x *GetOverviewResponse_Member) String() string {
 func (*GetOverviewResponse_Member) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Member) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -363,7 +653,7 @@ type GetOverviewResponse_Age struct {
 
 func (x *GetOverviewResponse_Age) Reset() {
 	*x = GetOverviewResponse_Age{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -375,7 +665,7 @@ func (x *GetOverviewResponse_Age) String() string {
 func (*GetOverviewResponse_Age) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Age) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -420,7 +710,7 @@ type GetOverviewResponse_Grant struct {
 
 func (x *GetOverviewResponse_Grant) Reset() {
 	*x = GetOverviewResponse_Grant{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -432,7 +722,7 @@ func (x *GetOverviewResponse_Grant) String() string {
 func (*GetOverviewResponse_Grant) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -492,7 +782,7 @@ type GetOverviewResponse_Entry struct {
 
 func (x *GetOverviewResponse_Entry) Reset() {
 	*x = GetOverviewResponse_Entry{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -504,7 +794,7 @@ func (x *GetOverviewResponse_Entry) String() string {
 func (*GetOverviewResponse_Entry) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -592,7 +882,7 @@ type GetOverviewResponse_Handover struct {
 
 func (x *GetOverviewResponse_Handover) Reset() {
 	*x = GetOverviewResponse_Handover{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -604,7 +894,7 @@ func (x *GetOverviewResponse_Handover) String() string {
 func (*GetOverviewResponse_Handover) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -673,9 +963,9 @@ var File_synod_coordination_v1_overview_service_proto protoreflect.FileDescripto
 
 const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
-	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\"synod/coordination/v1/common.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
+	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\"synod/coordination/v1/common.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x9c\x0f\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x85\x10\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -696,7 +986,10 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\x06groups\x18\x0f \x03(\v2\x1c.synod.coordination.v1.GroupR\x06groups\x12\x1f\n" +
 	"\vmore_groups\x18\x10 \x01(\bR\n" +
 	"moreGroups\x12)\n" +
-	"\x10groups_supported\x18\x11 \x01(\bR\x0fgroupsSupported\x1a\xa8\x01\n" +
+	"\x10groups_supported\x18\x11 \x01(\bR\x0fgroupsSupported\x12?\n" +
+	"\n" +
+	"stuck_work\x18\x12 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\x12&\n" +
+	"\x0fmore_stuck_work\x18\x13 \x01(\bR\rmoreStuckWork\x1a\xa8\x01\n" +
 	"\x06Member\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x02 \x01(\bR\x05voter\x12\x16\n" +
@@ -727,9 +1020,32 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\bprevious\x18\x04 \x01(\v2\x1f.synod.coordination.v1.ClaimantR\bprevious\x122\n" +
 	"\x05cause\x18\x05 \x01(\x0e2\x1c.synod.coordination.v1.CauseR\x05cause\x123\n" +
 	"\x04next\x18\x06 \x01(\v2\x1f.synod.coordination.v1.ClaimantR\x04next\x12#\n" +
-	"\rfencing_token\x18\a \x01(\x03R\ffencingToken2w\n" +
+	"\rfencing_token\x18\a \x01(\x03R\ffencingToken\"L\n" +
+	"\x14ListStuckWorkRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\"X\n" +
+	"\x15ListStuckWorkResponse\x12?\n" +
+	"\n" +
+	"stuck_work\x18\x01 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\"\x94\x03\n" +
+	"\tStuckWork\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x129\n" +
+	"\x04kind\x18\x02 \x01(\x0e2%.synod.coordination.v1.StuckWork.KindR\x04kind\x12\x12\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x14\n" +
+	"\x05shard\x18\x04 \x01(\x05R\x05shard\x12\x12\n" +
+	"\x04lock\x18\x05 \x01(\tR\x04lock\x12;\n" +
+	"\bclaimant\x18\x06 \x01(\v2\x1f.synod.coordination.v1.ClaimantR\bclaimant\x12#\n" +
+	"\rfencing_token\x18\a \x01(\x03R\ffencingToken\x120\n" +
+	"\x05since\x18\b \x01(\v2\x1a.google.protobuf.TimestampR\x05since\"\\\n" +
+	"\x04Kind\x12\x14\n" +
+	"\x10KIND_UNSPECIFIED\x10\x00\x12\r\n" +
+	"\tKIND_LOCK\x10\x01\x12\x11\n" +
+	"\rKIND_ELECTION\x10\x02\x12\f\n" +
+	"\bKIND_JOB\x10\x03\x12\x0e\n" +
+	"\n" +
+	"KIND_SHARD\x10\x042\xe3\x01\n" +
 	"\x0fOverviewService\x12d\n" +
-	"\vGetOverview\x12).synod.coordination.v1.GetOverviewRequest\x1a*.synod.coordination.v1.GetOverviewResponseB3\n" +
+	"\vGetOverview\x12).synod.coordination.v1.GetOverviewRequest\x1a*.synod.coordination.v1.GetOverviewResponse\x12j\n" +
+	"\rListStuckWork\x12+.synod.coordination.v1.ListStuckWorkRequest\x1a,.synod.coordination.v1.ListStuckWorkResponseB3\n" +
 	"\x19dev.synod.coordination.v1B\x14OverviewServiceProtoP\x01b\x06proto3"
 
 var (
@@ -744,50 +1060,63 @@ func file_synod_coordination_v1_overview_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_overview_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_overview_service_proto_msgTypes = make([]protoimpl.MessageInfo, 7)
+var file_synod_coordination_v1_overview_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_synod_coordination_v1_overview_service_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
 var file_synod_coordination_v1_overview_service_proto_goTypes = []any{
-	(*GetOverviewRequest)(nil),           // 0: synod.coordination.v1.GetOverviewRequest
-	(*GetOverviewResponse)(nil),          // 1: synod.coordination.v1.GetOverviewResponse
-	(*GetOverviewResponse_Member)(nil),   // 2: synod.coordination.v1.GetOverviewResponse.Member
-	(*GetOverviewResponse_Age)(nil),      // 3: synod.coordination.v1.GetOverviewResponse.Age
-	(*GetOverviewResponse_Grant)(nil),    // 4: synod.coordination.v1.GetOverviewResponse.Grant
-	(*GetOverviewResponse_Entry)(nil),    // 5: synod.coordination.v1.GetOverviewResponse.Entry
-	(*GetOverviewResponse_Handover)(nil), // 6: synod.coordination.v1.GetOverviewResponse.Handover
-	(*Session)(nil),                      // 7: synod.coordination.v1.Session
-	(*Job)(nil),                          // 8: synod.coordination.v1.Job
-	(*Group)(nil),                        // 9: synod.coordination.v1.Group
-	(*durationpb.Duration)(nil),          // 10: google.protobuf.Duration
-	(*Claimant)(nil),                     // 11: synod.coordination.v1.Claimant
-	(LockMode)(0),                        // 12: synod.coordination.v1.LockMode
-	(ClaimKind)(0),                       // 13: synod.coordination.v1.ClaimKind
-	(Cause)(0),                           // 14: synod.coordination.v1.Cause
+	(StuckWork_Kind)(0),                  // 0: synod.coordination.v1.StuckWork.Kind
+	(*GetOverviewRequest)(nil),           // 1: synod.coordination.v1.GetOverviewRequest
+	(*GetOverviewResponse)(nil),          // 2: synod.coordination.v1.GetOverviewResponse
+	(*ListStuckWorkRequest)(nil),         // 3: synod.coordination.v1.ListStuckWorkRequest
+	(*ListStuckWorkResponse)(nil),        // 4: synod.coordination.v1.ListStuckWorkResponse
+	(*StuckWork)(nil),                    // 5: synod.coordination.v1.StuckWork
+	(*GetOverviewResponse_Member)(nil),   // 6: synod.coordination.v1.GetOverviewResponse.Member
+	(*GetOverviewResponse_Age)(nil),      // 7: synod.coordination.v1.GetOverviewResponse.Age
+	(*GetOverviewResponse_Grant)(nil),    // 8: synod.coordination.v1.GetOverviewResponse.Grant
+	(*GetOverviewResponse_Entry)(nil),    // 9: synod.coordination.v1.GetOverviewResponse.Entry
+	(*GetOverviewResponse_Handover)(nil), // 10: synod.coordination.v1.GetOverviewResponse.Handover
+	(*Session)(nil),                      // 11: synod.coordination.v1.Session
+	(*Job)(nil),                          // 12: synod.coordination.v1.Job
+	(*Group)(nil),                        // 13: synod.coordination.v1.Group
+	(*Claimant)(nil),                     // 14: synod.coordination.v1.Claimant
+	(*timestamppb.Timestamp)(nil),        // 15: google.protobuf.Timestamp
+	(*durationpb.Duration)(nil),          // 16: google.protobuf.Duration
+	(LockMode)(0),                        // 17: synod.coordination.v1.LockMode
+	(ClaimKind)(0),                       // 18: synod.coordination.v1.ClaimKind
+	(Cause)(0),                           // 19: synod.coordination.v1.Cause
 }
 var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
-	2,  // 0: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
-	5,  // 1: synod.coordination.v1.GetOverviewResponse.locks:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
-	5,  // 2: synod.coordination.v1.GetOverviewResponse.elections:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
-	7,  // 3: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
-	6,  // 4: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
-	8,  // 5: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
-	9,  // 6: synod.coordination.v1.GetOverviewResponse.groups:type_name -> synod.coordination.v1.Group
-	10, // 7: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
-	11, // 8: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
-	3,  // 9: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	12, // 10: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
-	4,  // 11: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
-	11, // 12: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
-	13, // 13: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
-	3,  // 14: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	11, // 15: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
-	14, // 16: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
-	11, // 17: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
-	0,  // 18: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
-	1,  // 19: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
-	19, // [19:20] is the sub-list for method output_type
-	18, // [18:19] is the sub-list for method input_type
-	18, // [18:18] is the sub-list for extension type_name
-	18, // [18:18] is the sub-list for extension extendee
-	0,  // [0:18] is the sub-list for field type_name
+	6,  // 0: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
+	9,  // 1: synod.coordination.v1.GetOverviewResponse.locks:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
+	9,  // 2: synod.coordination.v1.GetOverviewResponse.elections:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
+	11, // 3: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
+	10, // 4: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
+	12, // 5: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
+	13, // 6: synod.coordination.v1.GetOverviewResponse.groups:type_name -> synod.coordination.v1.Group
+	5,  // 7: synod.coordination.v1.GetOverviewResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
+	5,  // 8: synod.coordination.v1.ListStuckWorkResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
+	0,  // 9: synod.coordination.v1.StuckWork.kind:type_name -> synod.coordination.v1.StuckWork.Kind
+	14, // 10: synod.coordination.v1.StuckWork.claimant:type_name -> synod.coordination.v1.Claimant
+	15, // 11: synod.coordination.v1.StuckWork.since:type_name -> google.protobuf.Timestamp
+	16, // 12: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
+	14, // 13: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
+	7,  // 14: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	17, // 15: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
+	8,  // 16: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
+	14, // 17: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
+	18, // 18: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
+	7,  // 19: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	14, // 20: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
+	19, // 21: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
+	14, // 22: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
+	1,  // 23: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
+	3,  // 24: synod.coordination.v1.OverviewService.ListStuckWork:input_type -> synod.coordination.v1.ListStuckWorkRequest
+	2,  // 25: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
+	4,  // 26: synod.coordination.v1.OverviewService.ListStuckWork:output_type -> synod.coordination.v1.ListStuckWorkResponse
+	25, // [25:27] is the sub-list for method output_type
+	23, // [23:25] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_overview_service_proto_init() }
@@ -805,13 +1134,14 @@ func file_synod_coordination_v1_overview_service_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_overview_service_proto_rawDesc), len(file_synod_coordination_v1_overview_service_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   7,
+			NumEnums:      1,
+			NumMessages:   10,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_synod_coordination_v1_overview_service_proto_goTypes,
 		DependencyIndexes: file_synod_coordination_v1_overview_service_proto_depIdxs,
+		EnumInfos:         file_synod_coordination_v1_overview_service_proto_enumTypes,
 		MessageInfos:      file_synod_coordination_v1_overview_service_proto_msgTypes,
 	}.Build()
 	File_synod_coordination_v1_overview_service_proto = out.File

@@ -19,7 +19,8 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	OverviewService_GetOverview_FullMethodName = "/synod.coordination.v1.OverviewService/GetOverview"
+	OverviewService_GetOverview_FullMethodName   = "/synod.coordination.v1.OverviewService/GetOverview"
+	OverviewService_ListStuckWork_FullMethodName = "/synod.coordination.v1.OverviewService/ListStuckWork"
 )
 
 // OverviewServiceClient is the client API for OverviewService service.
@@ -33,6 +34,8 @@ type OverviewServiceClient interface {
 	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no
 	// values, and of the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(ctx context.Context, in *GetOverviewRequest, opts ...grpc.CallOption) (*GetOverviewResponse, error)
+	// Returns the work of a namespace that clients have reported with ReportStuckWork, and that still has its hold.
+	ListStuckWork(ctx context.Context, in *ListStuckWorkRequest, opts ...grpc.CallOption) (*ListStuckWorkResponse, error)
 }
 
 type overviewServiceClient struct {
@@ -53,6 +56,16 @@ func (c *overviewServiceClient) GetOverview(ctx context.Context, in *GetOverview
 	return out, nil
 }
 
+func (c *overviewServiceClient) ListStuckWork(ctx context.Context, in *ListStuckWorkRequest, opts ...grpc.CallOption) (*ListStuckWorkResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListStuckWorkResponse)
+	err := c.cc.Invoke(ctx, OverviewService_ListStuckWork_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // OverviewServiceServer is the server API for OverviewService service.
 // All implementations must embed UnimplementedOverviewServiceServer
 // for forward compatibility.
@@ -64,6 +77,8 @@ type OverviewServiceServer interface {
 	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no
 	// values, and of the labels of a claimant only "pod" and "synod.dev/namespace".
 	GetOverview(context.Context, *GetOverviewRequest) (*GetOverviewResponse, error)
+	// Returns the work of a namespace that clients have reported with ReportStuckWork, and that still has its hold.
+	ListStuckWork(context.Context, *ListStuckWorkRequest) (*ListStuckWorkResponse, error)
 	mustEmbedUnimplementedOverviewServiceServer()
 }
 
@@ -76,6 +91,9 @@ type UnimplementedOverviewServiceServer struct{}
 
 func (UnimplementedOverviewServiceServer) GetOverview(context.Context, *GetOverviewRequest) (*GetOverviewResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method GetOverview not implemented")
+}
+func (UnimplementedOverviewServiceServer) ListStuckWork(context.Context, *ListStuckWorkRequest) (*ListStuckWorkResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListStuckWork not implemented")
 }
 func (UnimplementedOverviewServiceServer) mustEmbedUnimplementedOverviewServiceServer() {}
 func (UnimplementedOverviewServiceServer) testEmbeddedByValue()                         {}
@@ -116,6 +134,24 @@ func _OverviewService_GetOverview_Handler(srv interface{}, ctx context.Context, 
 	return interceptor(ctx, in, info, handler)
 }
 
+func _OverviewService_ListStuckWork_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListStuckWorkRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(OverviewServiceServer).ListStuckWork(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: OverviewService_ListStuckWork_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(OverviewServiceServer).ListStuckWork(ctx, req.(*ListStuckWorkRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // OverviewService_ServiceDesc is the grpc.ServiceDesc for OverviewService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -126,6 +162,10 @@ var OverviewService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "GetOverview",
 			Handler:    _OverviewService_GetOverview_Handler,
+		},
+		{
+			MethodName: "ListStuckWork",
+			Handler:    _OverviewService_ListStuckWork_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

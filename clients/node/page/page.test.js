@@ -60,6 +60,22 @@ test("a job shows its next time and its runs, and comes first if it has failed",
   await shows("#handovers li:first-child", "orders/42");
 });
 
+test("stuck work is shown with the command that forces it, until its lock is released", async () => {
+  const call = async (method, request) => (await fetch(`http://${sidecar.httpEndpoint}/v1/${method}`,
+    { method: "POST", body: JSON.stringify({ namespace: "shop", ...request }) })).json();
+  const { sessionId } = await call("SessionService/CreateSession", { identity: "deaf-0", ttl: "600s" });
+  const { fencingToken } = await call("LockService/AcquireLock", { sessionId, name: "export", ownerId: "a" });
+  assert.ok(await page.locator("#stuck").isHidden());
+
+  await call("SessionService/ReportStuckWork",
+    { sessionId, fences: [{ kind: "CLAIM_KIND_LOCK", name: "export", fencingToken }] });
+
+  await shows("#stuck tr", new RegExp(
+    `^shop/export lockdeaf-0.*synodctl lock break export --token=${fencingToken} .*=shop --endpoint=`));
+  await call("SessionService/CloseSession", { sessionId });
+  await page.locator("#stuck").waitFor({ state: "hidden" });
+});
+
 test("a group shows owners, a move that is stuck, and another number of shards, but not its locks", async () => {
   let end;
   const allowed = new Promise((resolve) => (end = resolve));

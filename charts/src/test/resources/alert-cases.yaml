@@ -247,6 +247,13 @@ SynodLockHeldTooLong:
   silent:
     # While the leader changes, two members may report the same grant.
     - ['synod_locks_oldest_grant_seconds{MEMBER, client="billing"} 3600', 'synod_locks_oldest_grant_seconds{PEER, client="billing"} 3600']
+SynodWorkStuck:
+  fires:
+    - ['synod_work_stuck{MEMBER, kind="lock", work_name="export"} 1']
+    - ['synod_work_stuck{MEMBER, kind="shard", work_name="orders"} 3']
+    - ['synod_work_stuck{MEMBER} 20']
+  silent:
+    - ['synod_work_stuck{MEMBER} 0', 'synod_work_stuck{MEMBER, kind="lock", work_name="export"} 1 stale']
 SynodJobFailed:
   fires:
     - ['synod_jobs{MEMBER, client="billing", state="failed"} 1', 'synod_jobs{MEMBER, client="billing", state="ok"} 7']

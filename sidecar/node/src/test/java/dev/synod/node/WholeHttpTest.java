@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -135,7 +136,7 @@ final class WholeHttpTest {
         "PUT;  /v1/values/a?namespace=x%2Fy; x; 400; NAME_INVALID; x/y",
         "PUT;  /v1/values/a?if_mod_revision=-1; x; 400; ARGUMENT_INVALID; -1",
         "PUT;  /v1/values/a?if_mod_revision=99; x; 409; REVISION_MISMATCH; 99",
-        "GET;  /v1/locks/a%20b; ''; 400; NAME_INVALID; a b",
+        "GET;  /v1/locks/a%20b; ; 400; NAME_INVALID; a b",
         "POST; /v1/LockService/BreakLock; {'name':'nope','reason':'r'}; 409; LOCK_NOT_HELD;"
                 + " lock nope is held by nobody",
         "POST; /v1/SessionService/GetSession; {'sessionId':'999'}; 404; SESSION_NOT_FOUND; session 999",
@@ -146,9 +147,9 @@ final class WholeHttpTest {
         "POST; /v1/ElectionService/TransferLeadership; {'name':'boss','targetCandidateId':'x'}; 404;"
                 + " CANDIDATE_NOT_FOUND; x",
     })
-    void anErrorHasAStatusAReasonAndAText(String method, String path, String body, int status,
+    void anErrorHasAStatusAReasonAndAText(String method, String path, @Nullable String body, int status,
             String reason, String said) throws Exception {
-        assertRefused(send(method, path, body), status, reason, said);
+        assertRefused(send(method, path, body == null ? "" : body), status, reason, said);
     }
     // spotless:on
 

@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * The keys that a client means by a range in its namespace. The records of groups and jobs are values too,
- * but a call for all keys must not show or delete them. So a range has them only if it begins with
- * {@code _synod-}. Commands contain only the resulting ranges, so releases may differ in this rule.
+ * The keys that a client means by a range in its namespace. The records of groups, jobs and stuck work are
+ * values too, but a call for all keys must not show or delete them. So a range has them only if it begins
+ * with {@code _synod-}. Commands contain only the resulting ranges, so releases may differ in this rule.
  *
  * @param parts the ranges in their order; at least one
  */
 public record KeySelection(List<KeyRange> parts) {
+    /** The beginning of the keys of reports about stuck work, within a namespace. */
+    public static final String STUCK_WORK = "_synod-stuck/";
+
     private static final String NAMES_RECORDS = "_synod-";
     /** In the order of their bytes. */
-    private static final List<String> RECORDS = List.of(GroupNames.PREFIX, JobSteps.RECORDS);
+    private static final List<String> RECORDS = List.of(GroupNames.PREFIX, JobSteps.RECORDS, STUCK_WORK);
 
     /** Selects the keys of a range whose bounds include the namespace. */
     public static KeySelection of(KeyRange range) {

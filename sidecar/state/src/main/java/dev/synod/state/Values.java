@@ -90,6 +90,9 @@ final class Values {
         for (Cursor pair = versions.boundFrom(session); commands.size() < limit && pair.exists()
                 && KeyIndex.numberAt(pair) == session; pair.next()) {
             String key = KeyIndex.keyAt(pair).text();
+            if (key.startsWith(KeySelection.STUCK_WORK, key.indexOf('/') + 1)) {
+                continue; // it reports the work for which the session stays
+            }
             var unchanged = new Compare.OfNumber(key, Compare.Target.MOD_REVISION, Compare.Relation.LESS,
                     ledger.nextRevision());
             commands.add(new Command.Commit(Request.unremembered(session), List.of(unchanged),

@@ -49,7 +49,8 @@ public final class RepeatCommand {
         return OF_SYNODCTL.matcher(shown).replaceAll(found -> Matcher.quoteReplacement(line(found.group(1))));
     }
 
-    private static String quoted(String word) {
+    /** A word as a shell must get it. */
+    public static String quoted(String word) {
         return word.matches("[\\w./:,-]+") ? word : "'" + Printable.line(word).replace("'", "'\\''") + "'";
     }
 }

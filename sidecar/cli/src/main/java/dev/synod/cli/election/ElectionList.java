@@ -6,10 +6,13 @@ import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
 import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.Election;
 import dev.synod.coordination.v1.Leader;
 import dev.synod.coordination.v1.ListElectionsRequest;
 import dev.synod.coordination.v1.ListElectionsResponse;
+import dev.synod.coordination.v1.StuckWork;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -36,6 +39,12 @@ final class ElectionList extends ListCommand<Election> {
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());
         return new Page<>(page.getElectionsList(), page.getNextPageToken(), page.getRevision());
+    }
+
+    @Override
+    protected List<StuckWork> stuck(SidecarConnection sidecar, String namespace) {
+        return StuckViews.read(sidecar, namespace, prefix,
+                work -> work.getKind() == StuckWork.Kind.KIND_ELECTION);
     }
 
     @Override

@@ -5,9 +5,11 @@ import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
 import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.ListGroupsRequest;
 import dev.synod.coordination.v1.ListGroupsResponse;
+import dev.synod.coordination.v1.StuckWork;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -35,6 +37,12 @@ final class GroupList extends ListCommand<Group> {
                 .setPageSize(Pages.SIZE).setPageToken(token).build();
         ListGroupsResponse page = GroupCommand.read(() -> sidecar.groups().listGroups(request));
         return new Page<>(page.getGroupsList(), page.getNextPageToken(), page.getRevision());
+    }
+
+    @Override
+    protected List<StuckWork> stuck(SidecarConnection sidecar, String namespace) {
+        return StuckViews.read(sidecar, namespace, prefix,
+                work -> work.getKind() == StuckWork.Kind.KIND_SHARD);
     }
 
     @Override

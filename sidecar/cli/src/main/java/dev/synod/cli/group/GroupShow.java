@@ -5,13 +5,18 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetGroupRequest;
 import dev.synod.coordination.v1.GetGroupResponse;
 import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.StuckWork;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Shows one group. */
 @Command(name = "show",
@@ -22,6 +27,8 @@ import picocli.CommandLine.Parameters;
             "  synodctl group show orders",
             "  synodctl group show orders -o json"})
 final class GroupShow implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private OutputOption output = new OutputOption();
@@ -34,9 +41,12 @@ final class GroupShow implements Callable<Integer> {
     @Override
     public Integer call() {
         GetGroupResponse response;
+        List<StuckWork> stuck;
         try (SidecarConnection sidecar = options.open()) {
             response = GroupCommand.read(() -> sidecar.groups().getGroup(
                     GetGroupRequest.newBuilder().setNamespace(options.namespace()).setName(name).build()));
+            stuck = StuckViews.read(sidecar, options.namespace(), name,
+                    work -> work.getKind() == StuckWork.Kind.KIND_SHARD && work.getName().equals(name));
         }
         Group group = response.getGroup();
         if (group.getReplicasCount() == 0) {
@@ -44,8 +54,10 @@ final class GroupShow implements Callable<Integer> {
                     "the group %s has no replica in the namespace %s; see synodctl group list".formatted(name,
                             options.namespace()));
         }
-        output.print(GroupViews.tree(group, true).with("revision", response.getRevision()),
-                () -> GroupViews.text(group, true));
+        StuckViews views = StuckViews.of(spec);
+        output.print(GroupViews.tree(group, true).with("revision", response.getRevision())
+                .withIf(!stuck.isEmpty(), "stuckWork", views.trees(stuck)),
+                () -> GroupViews.text(group, true) + views.text(stuck));
         return ExitStatus.OK.status();
     }
 }

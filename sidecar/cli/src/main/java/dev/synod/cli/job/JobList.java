@@ -5,9 +5,11 @@ import dev.synod.admin.output.Tree;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
 import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
+import dev.synod.coordination.v1.StuckWork;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -35,6 +37,12 @@ final class JobList extends ListCommand<Job> {
                 .setNamespace(namespace).setPrefix(prefix).setPageSize(Pages.SIZE).setPageToken(token)
                 .build());
         return new Page<>(page.getJobsList(), page.getNextPageToken(), page.getRevision());
+    }
+
+    @Override
+    protected List<StuckWork> stuck(SidecarConnection sidecar, String namespace) {
+        return StuckViews.read(sidecar, namespace, prefix,
+                work -> work.getKind() == StuckWork.Kind.KIND_JOB);
     }
 
     @Override

@@ -6,9 +6,12 @@ import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.command.RepeatCommand;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
+import dev.synod.coordination.v1.StuckWork;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,13 +42,18 @@ final class JobShow implements Callable<Integer> {
     @Override
     public Integer call() {
         ListJobsResponse response;
+        List<StuckWork> stuck;
         try (SidecarConnection sidecar = options.open()) {
             response = read(sidecar, options.namespace(), name);
+            stuck = StuckViews.read(sidecar, options.namespace(), name,
+                    work -> work.getKind() == StuckWork.Kind.KIND_JOB && work.getName().equals(name));
         }
         Job job = response.getJobs(0);
-        output.print(JobViews.tree(job).with("revision", response.getRevision()),
+        StuckViews views = StuckViews.of(spec);
+        output.print(JobViews.tree(job).with("revision", response.getRevision())
+                .withIf(!stuck.isEmpty(), "stuckWork", views.trees(stuck)),
                 () -> JobViews.text(job) + new PastTimes(job)
-                        .repetitions(new RepeatCommand("synodctl", name, spec)));
+                        .repetitions(new RepeatCommand("synodctl", name, spec)) + views.text(stuck));
         return ExitStatus.OK.status();
     }
 

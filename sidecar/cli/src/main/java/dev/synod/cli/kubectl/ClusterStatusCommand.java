@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -134,15 +135,18 @@ public final class ClusterStatusCommand implements Callable<Integer> {
         text.append(notes.isEmpty() ? "" : "\n").append(String.join("", notes.values()));
     }
 
-    /** The groups and jobs that need attention. Only members know them, so this needs an exec. */
+    /** The stuck work, groups and jobs that need attention. Only members know them, so this needs an exec. */
     private static String work(Cluster cluster) {
         List<String> lines;
         try (var source = new PodSource(cluster, "")) {
             GetOverviewResponse overview = source.read();
-            List<String> problems = OverviewViews.problems(overview.getGroupsList(), overview.getJobsList());
+            List<String> problems = Stream.concat(
+                    overview.getStuckWorkList().stream().map(source.stuckViews()::line),
+                    OverviewViews.problems(overview.getGroupsList(), overview.getJobsList()).stream())
+                    .toList();
             lines = new ArrayList<>(problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX)));
             if (lines.size() < problems.size() || overview.getMoreGroups() || overview.getMoreJobs()) {
-                lines.add("this list is incomplete; see kubectl synod groups and kubectl synod jobs");
+                lines.add("this list is incomplete; see kubectl synod locks, elections, groups and jobs");
             }
         } catch (CommandException e) {
             lines = List.of(Printable.line("groups and jobs were not checked: " + e.getMessage()));

@@ -10,10 +10,12 @@ import dev.synod.cli.group.GroupViews;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.overview.OverviewViews;
 import dev.synod.cli.overview.PageOptions;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.StuckWork;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -40,6 +42,11 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     abstract void show(OverviewSource source) throws IOException, InterruptedException;
 
+    /** Whether stuck work belongs to the list of this command. */
+    boolean isListed(StuckWork work) {
+        return !work.getLock().isEmpty();
+    }
+
     @Override
     public final Integer call() throws IOException, InterruptedException {
         try (PodSource source = new PodSource(options.find(), prefix)) {
@@ -48,11 +55,14 @@ public abstract class OverviewCommand implements Callable<Integer> {
         return ExitStatus.OK.status();
     }
 
-    final void print(OutputOption output, GetOverviewResponse overview, String kind, List<?> entries,
-            Supplier<String> table, boolean more, String none) {
+    final void print(OutputOption output, GetOverviewResponse overview, StuckViews views, String kind,
+            List<?> entries, Supplier<String> table, boolean more, String none) {
+        List<StuckWork> stuck = overview.getStuckWorkList().stream().filter(this::isListed).toList();
         output.print(new Tree().with(kind + "s", entries).with("more", more)
-                .with("revision", overview.getRevision()).with("confirmed", overview.getConfirmed()),
+                .with("revision", overview.getRevision()).with("confirmed", overview.getConfirmed())
+                .withIf(!stuck.isEmpty(), "stuckWork", views.trees(stuck)),
                 () -> entries.isEmpty() ? "" : table.get());
+        views.explain(spec, output, stuck);
         if (entries.isEmpty() && output.format() == Format.TABLE) {
             Notices.of(spec).accept(prefix.isEmpty()
                     ? none
@@ -89,7 +99,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
             List<Entry> locks = overview.getLocksList();
-            print(output, overview, "lock", OverviewViews.trees(locks),
+            print(output, overview, source.stuckViews(), "lock", OverviewViews.trees(locks),
                     () -> OverviewViews.table(locks, "lock", "holder"), overview.getMoreLocks(),
                     "no lock is held");
         }
@@ -104,10 +114,15 @@ public abstract class OverviewCommand implements Callable<Integer> {
         @Mixin private OutputOption output = new OutputOption();
 
         @Override
+        boolean isListed(StuckWork work) {
+            return work.getKind() == StuckWork.Kind.KIND_ELECTION;
+        }
+
+        @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
             List<Entry> elections = overview.getElectionsList();
-            print(output, overview, "election", OverviewViews.trees(elections),
+            print(output, overview, source.stuckViews(), "election", OverviewViews.trees(elections),
                     () -> OverviewViews.table(elections, "election", "leader"), overview.getMoreElections(),
                     "there is no election");
         }
@@ -129,6 +144,11 @@ public abstract class OverviewCommand implements Callable<Integer> {
         // spotless:on
 
         @Override
+        boolean isListed(StuckWork work) {
+            return work.getKind() == StuckWork.Kind.KIND_JOB;
+        }
+
+        @Override
         void show(OverviewSource source) {
             if (runsMax < 1) {
                 throw new CommandException(ExitStatus.USAGE,
@@ -136,7 +156,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
             }
             GetOverviewResponse overview = source.read();
             List<Job> jobs = overview.getJobsList();
-            print(output, overview, "job",
+            print(output, overview, source.stuckViews(), "job",
                     jobs.stream().map(job -> OverviewViews.jobTree(job).fields()).toList(),
                     () -> OverviewViews.jobTable(jobs, runsMax), overview.getMoreJobs(), "there is no job");
             explain(output, OverviewViews.problems(List.of(), jobs));
@@ -160,6 +180,11 @@ public abstract class OverviewCommand implements Callable<Integer> {
         // spotless:on
 
         @Override
+        boolean isListed(StuckWork work) {
+            return work.getKind() == StuckWork.Kind.KIND_SHARD;
+        }
+
+        @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
             if (!overview.getGroupsSupported()) {
@@ -167,7 +192,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
                         "members need release 0.8.0 for groups; see kubectl synod status");
             }
             List<Group> groups = overview.getGroupsList();
-            print(output, overview, "group", OverviewViews.groupTrees(groups),
+            print(output, overview, source.stuckViews(), "group", OverviewViews.groupTrees(groups),
                     () -> withDetails
                             ? groups.stream().map(group -> GroupViews.text(group, false))
                                     .collect(Collectors.joining("\n"))

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.overview.FeedCommand;
 import dev.synod.cli.overview.OverviewSource;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,6 +56,13 @@ final class PodSource implements OverviewSource, AutoCloseable {
             }
         }
         throw failure;
+    }
+
+    /** The commands run in the member that has provided the last overview. */
+    @Override
+    public StuckViews stuckViews() {
+        return new StuckViews("kubectl exec -n %s %s -c %s -- synodctl".formatted(cluster.namespace(), pod,
+                Cluster.SIDECAR), "");
     }
 
     private GetOverviewResponse connect() {

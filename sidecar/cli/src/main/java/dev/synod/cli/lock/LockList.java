@@ -6,10 +6,12 @@ import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.ListCommand;
 import dev.synod.cli.sidecar.Pages;
 import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListLocksResponse;
 import dev.synod.coordination.v1.Lock;
 import dev.synod.coordination.v1.LockHolder;
+import dev.synod.coordination.v1.StuckWork;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -42,6 +44,12 @@ final class LockList extends ListCommand<Lock> {
         List<Lock> locks = page.getLocksList().stream()
                 .filter(lock -> Claims.isOfGroup(prefix) || !Claims.isOfGroup(lock.getName())).toList();
         return new Page<>(locks, page.getNextPageToken(), page.getRevision());
+    }
+
+    @Override
+    protected List<StuckWork> stuck(SidecarConnection sidecar, String namespace) {
+        return StuckViews.read(sidecar, namespace, prefix,
+                work -> !work.getLock().isEmpty() && work.getLock().startsWith(prefix));
     }
 
     @Override

@@ -6,15 +6,20 @@ import dev.synod.admin.output.Table;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetLockResponse;
 import dev.synod.coordination.v1.Lock;
 import dev.synod.coordination.v1.LockHolder;
 import dev.synod.coordination.v1.LockWaiter;
+import dev.synod.coordination.v1.StuckWork;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Shows one lock. */
 @Command(name = "show",
@@ -25,6 +30,8 @@ import picocli.CommandLine.Parameters;
             "  synodctl lock show orders/42",
             "  synodctl lock show orders/42 -o json"})
 final class LockShow implements Callable<Integer> {
+    @Spec CommandSpec spec = CommandSpec.create();
+
     @Mixin private SidecarOptions options = new SidecarOptions();
 
     @Mixin private OutputOption output = new OutputOption();
@@ -37,12 +44,18 @@ final class LockShow implements Callable<Integer> {
     @Override
     public Integer call() {
         GetLockResponse response;
+        List<StuckWork> stuck;
         try (SidecarConnection sidecar = options.open()) {
             response = sidecar.locks().getLock(
                     GetLockRequest.newBuilder().setNamespace(options.namespace()).setName(name).build());
+            stuck = StuckViews.read(sidecar, options.namespace(), name,
+                    work -> work.getLock().equals(name));
         }
         Lock lock = response.getLock().toBuilder().setName(name).build();
-        output.print(LockViews.tree(lock).with("revision", response.getRevision()), () -> text(lock));
+        StuckViews views = StuckViews.of(spec);
+        output.print(LockViews.tree(lock).with("revision", response.getRevision())
+                .withIf(!stuck.isEmpty(), "stuckWork", views.trees(stuck)),
+                () -> text(lock) + views.text(stuck));
         return (lock.getHoldersCount() > 0 ? ExitStatus.OK : ExitStatus.NO).status();
     }
 

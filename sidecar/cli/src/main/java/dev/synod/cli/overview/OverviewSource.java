@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.sidecar.SidecarConnection;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import io.grpc.Status;
@@ -17,6 +18,26 @@ public interface OverviewSource {
      * @throws CommandException if there is none; a later call may succeed
      */
     GetOverviewResponse read();
+
+    /** Shows stuck work with commands that reach the same cluster. */
+    default StuckViews stuckViews() {
+        return new StuckViews("synodctl", "");
+    }
+
+    /** This source with other commands for stuck work. */
+    default OverviewSource with(StuckViews views) {
+        return new OverviewSource() {
+            @Override
+            public GetOverviewResponse read() {
+                return OverviewSource.this.read();
+            }
+
+            @Override
+            public StuckViews stuckViews() {
+                return views;
+            }
+        };
+    }
 
     /** Asks a member or an agent for the names with a prefix. */
     static OverviewSource of(SidecarConnection sidecar, String prefix) {

@@ -10,6 +10,7 @@ import dev.synod.cli.group.GroupViews;
 import dev.synod.cli.job.JobDiagnosis;
 import dev.synod.cli.job.JobViews;
 import dev.synod.cli.sidecar.Claims;
+import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.GetOverviewResponse.Age;
@@ -131,12 +132,14 @@ public final class OverviewViews {
     }
 
     /** Everything that the page shows. Its script declares the same fields. */
-    static Tree tree(GetOverviewResponse overview) {
+    static Tree tree(GetOverviewResponse overview, StuckViews stuck) {
         return new Tree()
                 .with("clusterName", overview.getClusterName())
                 .with("revision", overview.getRevision())
                 .with("confirmed", overview.getConfirmed())
                 .with("members", each(overview.getMembersList(), OverviewViews::member))
+                .with("stuckWork", stuck.trees(overview.getStuckWorkList()))
+                .with("moreStuckWork", overview.getMoreStuckWork())
                 .with("locks", trees(overview.getLocksList()))
                 .with("moreLocks", overview.getMoreLocks())
                 .with("elections", trees(overview.getElectionsList()))

@@ -115,7 +115,8 @@ final class PageServer implements AutoCloseable {
         if (latest == null || System.nanoTime() - latestAtNanos > FRESH.toNanos()) {
             Tree tree;
             try {
-                tree = new Tree().with("overview", OverviewViews.tree(source.read()).fields());
+                tree = new Tree().with("overview",
+                        OverviewViews.tree(source.read(), source.stuckViews()).fields());
             } catch (CommandException e) {
                 tree = new Tree().with("problem", e.getMessage());
             }

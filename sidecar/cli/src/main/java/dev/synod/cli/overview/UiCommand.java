@@ -3,6 +3,7 @@ package dev.synod.cli.overview;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
+import dev.synod.cli.sidecar.StuckViews;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -42,7 +43,8 @@ public final class UiCommand implements Callable<Integer> {
         boolean oneNamespace = spec.commandLine().getParseResult().hasMatchedOption("--namespace");
         try (SidecarConnection sidecar = options.open()) {
             page.serve(
-                    OverviewSource.of(sidecar, oneNamespace ? options.namespace() + "/" + prefix : prefix));
+                    OverviewSource.of(sidecar, oneNamespace ? options.namespace() + "/" + prefix : prefix)
+                            .with(StuckViews.of(spec)));
         }
         return ExitStatus.OK.status();
     }

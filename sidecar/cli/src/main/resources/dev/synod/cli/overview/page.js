@@ -1,5 +1,5 @@
 // The live page. Clients choose the names that it shows, so all of them become text nodes, and never markup.
-// OverviewViews.java, JobViews.java and GroupViews.java write these types.
+// OverviewViews.java, JobViews.java, GroupViews.java and StuckViews.java write these types.
 
 /**
  * @typedef {{ pod: string, kubernetesNamespace: string, identity: string, sessionId: number,
@@ -26,10 +26,12 @@
  * @typedef {{ name: string, shards: number, replicas: Replica[],
  *   exceptions: { state: string, shards: number[], recoveredShards: number[], reason: string, nextStep: string }[],
  *   moves: { from: string | null, to: string, shards: number[] }[] }} Group
+ * @typedef {{ kind: string, namespace: string, name: string, shard: number | null, since: string, forceCommand: string,
+ *   claimant: { identity: string, sessionId: number, labels: Record<string, string> } }} StuckWork
  * @typedef {{ clusterName: string, revision: number, confirmed: boolean, members: Member[], locks: Entry[],
  *   moreLocks: boolean, elections: Entry[], moreElections: boolean, sessions: Session[], moreSessions: boolean,
  *   sessionsDenied: boolean, handovers: Handover[], jobs: Job[], moreJobs: boolean, groups: Group[],
- *   moreGroups: boolean }} Overview
+ *   moreGroups: boolean, stuckWork: StuckWork[], moreStuckWork: boolean }} Overview
  */
 
 const REFRESH_MS = 1000;
@@ -223,6 +225,18 @@ function jobRow(job) {
     element("td", "", ...runs.map((run) => element("div", "", runTime(run)))));
 }
 
+/** @param {StuckWork} work */
+const holderOf = ({ claimant: { identity, sessionId, labels } }) =>
+  within(labels[NAMESPACE_LABEL], labels["pod"] || identity || `session ${sessionId}`);
+
+/** @param {StuckWork} work */
+const stuckRow = (work) => element("tr", "",
+  element("td", "", name(`${work.namespace}/${work.name}`), " ",
+    badge(work.shard === null ? work.kind : `shard ${work.shard}`)),
+  element("td", "", holderOf(work)),
+  element("td", "", moment(work.since)),
+  element("td", "", element("code", "", work.forceCommand)));
+
 /** Ascending numbers, as in "0–3, 7". @param {number[]} numbers */
 const ranges = (numbers) => numbers.map((shard, index) => {
   if (numbers[index - 1] !== shard - 1) return `${index ? ", " : ""}${shard}`;
@@ -370,6 +384,13 @@ function show() {
   write("#revision", `revision ${revision}`);
   const answering = members.find((member) => member.answering);
   update(find("#members"), members.map((member) => memberCard(member, answering)));
+  find("#stuck").hidden = !overview.stuckWork.length;
+  section("stuck", overview.stuckWork, {
+    words: (work) => [`${work.namespace}/${work.name}`, holderOf(work), `session ${work.claimant.sessionId}.`],
+    row: stuckRow,
+    empty: "",
+    more: overview.moreStuckWork,
+  });
   section("jobs", overview.jobs.toSorted((one, other) => Number(one.state === "ok") - Number(other.state === "ok")), {
     words: (job) => [job.name, job.state, ...job.runs.map((run) => run.identity)],
     row: jobRow,

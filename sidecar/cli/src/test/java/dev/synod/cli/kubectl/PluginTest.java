@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobState;
 import dev.synod.coordination.v1.ShardState;
+import dev.synod.coordination.v1.StuckWork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,10 @@ final class PluginTest {
     }
 
     private void feed(String pod, boolean confirmed) throws IOException {
+        feed(pod, confirmed, false);
+    }
+
+    private void feed(String pod, boolean confirmed, boolean isStuck) throws IOException {
         var overview = GetOverviewResponse.newBuilder().setConfirmed(confirmed);
         Claimant hostile = Claimant.newBuilder().setSessionId(7).setIdentity("a\033[2J\u009B\nb").build();
         overview.addLocksBuilder().setName("team/job").setHolderCount(1).setQueueLength(5).addQueue(hostile)
@@ -106,6 +111,11 @@ final class PluginTest {
         group.addReplicasBuilder().setIdentity(hostile.getIdentity()).setShardCount(8).addShards(0)
                 .addShards(1);
         group.addExceptionsBuilder().setState(ShardState.SHARD_STATE_UNCLAIMED).addShards(7);
+        if (isStuck) {
+            overview.addStuckWorkBuilder().setNamespace("team").setKind(StuckWork.Kind.KIND_LOCK)
+                    .setName("job")
+                    .setLock("job").setClaimant(hostile).setFencingToken(42).getSinceBuilder().setSeconds(60);
+        }
         write("exec---stdin", "[ $3 = %s ] || { echo gone >&2; exit 1; }; while read -r _; do echo %s; done"
                 .formatted(pod, Base64.getEncoder().encodeToString(overview.build().toByteArray())));
     }
@@ -135,6 +145,19 @@ final class PluginTest {
                 .containsPattern("\ngroup team/orders: shard 7 unclaimed: .* a\\?\\[2J.* Next step: .*log")
                 .containsPattern(
                         "\njob team/billing/report: a run was interrupted on a.* Next step: .*trigger");
+    }
+
+    @Test
+    void stuckWorkIsShownWithACommandThatRunsInAMember() throws IOException {
+        feed("orders-2", true, true);
+        String command = """
+                kubectl exec -n shop orders-2 -c synod -- synodctl lock break job --token=42 --reason=stuck \
+                --namespace=team""";
+
+        assertThat(List.of(run("status").out(), run("locks").err())).allSatisfy(text -> assertThat(text)
+                .contains("lock team/job is stuck since 1970-01-01T00:01:00Z", command)
+                .doesNotContain("\033"));
+        assertThat(run("elections").err()).doesNotContain("stuck");
     }
 
     @Test

@@ -54,6 +54,7 @@ import dev.synod.coordination.v1.ListGroupsRequest;
 import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.ListSessionsRequest;
+import dev.synod.coordination.v1.ListStuckWorkRequest;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.ObserveElectionRequest;
@@ -103,7 +104,11 @@ public final class Methods {
             method(OverviewServiceGrpc.getGetOverviewMethod(), GetOverviewRequest.class,
                     IDENTITY, READS,
                     "a known name; it shows only names with `read`, and sessions only with `administer`",
-                    (request, needs) -> {}));
+                    (request, needs) -> {}),
+            method(OverviewServiceGrpc.getListStuckWorkMethod(), ListStuckWorkRequest.class,
+                    CallKind.READ, READS,
+                    "`read` for the whole prefix",
+                    (request, needs) -> needs.prefix(READ, request.getNamespace(), request.getPrefix())));
 
     private static final List<Method> SESSIONS = List.of(
             method(SessionServiceGrpc.getCreateSessionMethod(), CreateSessionRequest.class,
@@ -135,7 +140,7 @@ public final class Methods {
                     "a known name", (request, needs) -> {}),
             method(SessionServiceGrpc.getReportStuckWorkMethod(), ReportStuckWorkRequest.class,
                     COMMAND, NEVER,
-                    "`hold` for each lock or election", (request, needs) -> request.getFencesList()
+                    "a known name; `hold` for each fence", (request, needs) -> request.getFencesList()
                             .forEach(fence -> needs.name(HOLD, request.getNamespace(), fence.getName()))));
 
     private static final List<Method> LOCKS = List.of(

@@ -20,6 +20,9 @@ public final class GrpcFrontEnd implements FrontEnd {
         var groups = new Survey(member, sidecar.loops().next(), _ -> new GroupSurvey());
         groups.repeat();
         sidecar.metrics().ofLoop(groups::sample, Survey::metrics);
+        var stuck = new Survey(member, sidecar.loops().next(), new StuckSurvey(member)::begin);
+        stuck.repeat();
+        sidecar.metrics().ofLoop(stuck::sample, Survey::metrics);
         offer(sidecar);
     }
 

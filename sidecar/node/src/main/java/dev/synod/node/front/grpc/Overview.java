@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.StuckWork;
 import dev.synod.member.Handovers;
 import dev.synod.member.Member;
 import dev.synod.member.Usage;
@@ -73,6 +74,7 @@ final class Overview {
         view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
         addJobs(view);
         addGroups(view);
+        addStuckWork(view);
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
             view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
@@ -133,6 +135,21 @@ final class Overview {
         }
         groups.sort(Comparator.comparing(Group::getName));
         view.addAllGroups(groups).setGroupsSupported(true);
+    }
+
+    private void addStuckWork(GetOverviewResponse.Builder view) {
+        var records = new StuckRecords(state);
+        List<StuckWork> found = new ArrayList<>();
+        for (Namespace namespace : prefixes.stream().flatMap(it -> records.namespaces(it).stream()).distinct()
+                .toList()) {
+            if (found.size() > ITEMS_MAX) {
+                break;
+            }
+            records.of(namespace).stream()
+                    .filter(work -> prefixes.stream().anyMatch(namespace.stored(work.getName())::startsWith))
+                    .forEach(found::add);
+        }
+        view.setMoreStuckWork(fill(found, work -> work, SHARE_BYTES, view::addStuckWork));
     }
 
     /** The first name of each team, then the second, and so on: a list that is cut has some of each. */
@@ -203,7 +220,7 @@ final class Overview {
                 .setMaxHolders(claim.mode() == LockMode.PERMIT ? state.permits(name) : claim.holdersMax())
                 .setHolderCount(lock.holders().size()).setQueueLength(lock.queue().size());
         first(lock.holders()).forEach(it -> view.addHolders(grant(it.claimant(), it.token())));
-        first(lock.queue()).forEach(it -> view.addQueue(claimant(it.claimant())));
+        first(lock.queue()).forEach(it -> view.addQueue(claimant(state, it.claimant())));
         return view.build();
     }
 
@@ -214,7 +231,7 @@ final class Overview {
         if (leader != null) {
             view.setHolderCount(1).addHolders(grant(leader.claimant(), leader.token()));
         }
-        first(election.candidates()).forEach(it -> view.addQueue(claimant(it.claimant())));
+        first(election.candidates()).forEach(it -> view.addQueue(claimant(state, it.claimant())));
         return view.build();
     }
 
@@ -224,7 +241,7 @@ final class Overview {
 
     private Grant.Builder grant(dev.synod.state.Claimant claimant, long token) {
         Usage.Age age = member.part(Usage.class).age(claimant.session(), token, nowNanos);
-        return Grant.newBuilder().setClaimant(claimant(claimant)).setFencingToken(token)
+        return Grant.newBuilder().setClaimant(claimant(state, claimant)).setFencingToken(token)
                 .setAge(age(age.nanos(), age.exact()));
     }
 
@@ -243,7 +260,8 @@ final class Overview {
         return view.build();
     }
 
-    private Claimant.Builder claimant(dev.synod.state.Claimant claimant) {
+    /** A claimant without the key of its session, and with only the labels that name its pod. */
+    static Claimant.Builder claimant(StateMachine state, dev.synod.state.Claimant claimant) {
         return client(Handovers.Client.of(Objects.requireNonNull(state.session(claimant.session()))))
                 .setOwnerId(claimant.owner());
     }

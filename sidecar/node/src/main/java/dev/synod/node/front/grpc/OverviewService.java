@@ -2,6 +2,8 @@ package dev.synod.node.front.grpc;
 
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.ListStuckWorkRequest;
+import dev.synod.coordination.v1.ListStuckWorkResponse;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
@@ -14,6 +16,7 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.Callers;
 import dev.synod.node.rpc.Errors;
+import dev.synod.state.KeyRange;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Collections;
@@ -53,6 +56,21 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
                     .exceptionally(failure -> false)
                     .thenCompose(confirmed -> coordinator.read(Consistency.stale(), timeout, fields.turn(),
                             state -> overview(rights, prefix).setConfirmed(confirmed).build()));
+        });
+    }
+
+    @Override
+    public void listStuckWork(ListStuckWorkRequest request, StreamObserver<ListStuckWorkResponse> out) {
+        calls.answer(out, fields -> {
+            Namespace namespace = fields.namespace(request.getNamespace());
+            KeyRange names = fields.prefix(namespace, "prefix", request.getPrefix());
+            fields.check();
+            return calls.read(fields, Consistency.linearizable(), state -> ListStuckWorkResponse.newBuilder()
+                    .addAllStuckWork(new StuckRecords(state).of(namespace).stream()
+                            .filter(work -> names.contains(namespace.stored(work.getName()))
+                                    || names.contains(namespace.stored(work.getLock())))
+                            .toList())
+                    .build());
         });
     }
 

@@ -13,6 +13,8 @@ import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetSessionResponse;
 import dev.synod.coordination.v1.ListSessionsRequest;
 import dev.synod.coordination.v1.ListSessionsResponse;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
+import dev.synod.coordination.v1.ReportStuckWorkResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.TrimSessionRequest;
 import dev.synod.coordination.v1.TrimSessionResponse;
@@ -212,6 +214,11 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
         return CompletableFuture.allOf(done.toArray(CompletableFuture<?>[]::new))
                 .thenApply(_ -> TrimSessionResponse.newBuilder()
                         .setMore(done.stream().anyMatch(CompletableFuture::join)).build());
+    }
+
+    @Override
+    public void reportStuckWork(ReportStuckWorkRequest request, StreamObserver<ReportStuckWorkResponse> out) {
+        calls.answer(out, fields -> new StuckReports(coordinator, calls).report(fields, request));
     }
 
     private static CloseSessionResponse closed(Answer answer) {

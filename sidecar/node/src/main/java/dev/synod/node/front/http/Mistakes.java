@@ -37,7 +37,8 @@ final class Mistakes {
         for (Map.Entry<String, List<String>> parameter : request.query().entrySet()) {
             String name = parameter.getKey();
             if (!allowed.contains(name)) {
-                return "the parameter \"%s\" is unknown here; %s".formatted(shortened(name), text(route, allowed));
+                return "the parameter \"%s\" is unknown here; %s".formatted(shortened(name),
+                        text(route, allowed));
             }
             if (parameter.getValue().size() > 1) {
                 return "the parameter %s is given more than once; %s".formatted(name, text(route, allowed));
@@ -66,7 +67,7 @@ final class Mistakes {
         for (Map.Entry<String, String> header : headers) {
             String name = header.getKey();
             if (name.regionMatches(true, 0, "If-", 0, 3)) {
-                return "the header %s is not supported; for a conditional write, use ?if_mod_revision=REVISION"
+                return "the header %s is not supported; for a conditional write, use if_mod_revision"
                         .formatted(shortened(name));
             }
             if (name.equalsIgnoreCase("Content-Range")) {
@@ -94,7 +95,8 @@ final class Mistakes {
                 if (writesDefaults || !GUARDS.contains(field)) {
                     reader.skipValue();
                 } else if (readIsEmpty(reader, field.equals("fencingtoken"))) {
-                    return "the field %s is null, empty or 0; give it a value, or leave it out".formatted(name);
+                    return "the field %s is null, empty or 0; give it a value, or leave it out"
+                            .formatted(name);
                 }
             }
             reader.endObject();

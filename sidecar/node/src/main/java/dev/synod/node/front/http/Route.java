@@ -33,7 +33,8 @@ enum Route {
     /** The parameters that a request for this route may have. */
     List<String> parameters(HttpCall request) {
         return switch (this) {
-            case ELECTIONS -> request.asks("is-leader") ? List.of("namespace", "identity") : List.of("namespace");
+            case ELECTIONS ->
+                    request.asks("is-leader") ? List.of("namespace", "identity") : List.of("namespace");
             case LOCKS -> request.asks("check-token") ? List.of("namespace", "token") : List.of("namespace");
             case VALUES -> request.method().equals("GET")
                     ? List.of("namespace")

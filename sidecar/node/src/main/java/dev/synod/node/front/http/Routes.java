@@ -200,7 +200,8 @@ final class Routes {
         try {
             token = token(request);
         } catch (InvalidProtocolBufferException | NumberFormatException e) {
-            return badRequest("the request needs one token, as a whole number; send either {\"token\": 41} or ?token=41");
+            return badRequest(
+                    "the request needs one token, a whole number; send either {\"token\": 41} or ?token=41");
         }
         var check = CheckFencingTokenRequest.newBuilder()
                 .setNamespace(request.parameter("namespace"))

@@ -7,7 +7,9 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.BreakLockRequest;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.CheckAccessResponse;
+import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CommitRequest;
+import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.KeyRange;
@@ -16,6 +18,7 @@ import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.NameProof;
 import dev.synod.coordination.v1.Operation;
 import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
 import dev.synod.coordination.v1.Right;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc.ValueServiceBlockingStub;
@@ -117,6 +120,19 @@ final class AccessTest {
                 ValueServiceGrpc.newBlockingStub(served.connect(served.serve(served.api, 0).getPort()));
         assertThat(as("admin", atMember).getValue(GetValueRequest.newBuilder().setKey("flags/new").build())
                 .getFound()).isFalse();
+    }
+
+    @Test
+    void aClientMayReportStuckWorkOnlyForNamesThatItMayHold() {
+        var sessions = as("app", served.sessions());
+        var report = ReportStuckWorkRequest.newBuilder()
+                .setSessionId(
+                        sessions.createSession(CreateSessionRequest.getDefaultInstance()).getSessionId());
+        report.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName("jobs/a").setFencingToken(1);
+        assertThat(sessions.reportStuckWork(report.build())).isNotNull();
+
+        report.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName("config/a").setFencingToken(1);
+        assertDenied(() -> sessions.reportStuckWork(report.build()), "may not hold default/config/a");
     }
 
     @Test

@@ -23,11 +23,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A call for all keys neither shows nor deletes the records of groups and jobs. */
+/** A call for all keys neither shows nor deletes the records of groups, jobs and stuck work. */
 @ParameterizedClass
 @EnumSource(Form.class)
 class RecordsTest {
-    private static final List<String> RECORDS = List.of("_synod-group/orders/replica-1", "_synod-job/report");
+    private static final List<String> RECORDS =
+            List.of("_synod-group/orders/replica-1", "_synod-job/report", "_synod-stuck/7");
     /** They are before, between and after the records. */
     private static final List<String> OTHERS = List.of("A", "B", "_synod-home", "a", "b");
 
@@ -97,7 +98,7 @@ class RecordsTest {
                 .setEnd("_synod-job/s")).build())).isEqualTo(2);
         assertThat(delete(prefix(""))).isEqualTo(3);
 
-        assertThat(pages("_synod-", 0)).containsExactly(RECORDS + " of 2");
+        assertThat(pages("_synod-", 0)).containsExactly(RECORDS + " of 3");
     }
 
     @Test

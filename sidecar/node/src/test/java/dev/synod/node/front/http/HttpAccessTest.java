@@ -105,7 +105,8 @@ class HttpAccessTest {
             }
         }
         assertThat(open).containsExactlyInAnyOrder("SessionService/CreateSession",
-                "SessionService/CloseSession", "AccessService/WhoAmI", "AccessService/CheckAccess",
+                "SessionService/CloseSession", "SessionService/TrimSession",
+                "AccessService/WhoAmI", "AccessService/CheckAccess",
                 "OverviewService/GetOverview", // which shows only what the client may read
                 "SessionService/ReportStuckWork", // which has no fences, so it is invalid
                 "ValueService/Commit"); // which is empty, so this does nothing

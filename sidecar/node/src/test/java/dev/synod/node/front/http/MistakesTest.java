@@ -122,7 +122,8 @@ final class MistakesTest {
     @ParameterizedTest
     @ValueSource(strings = {"If-Match", "if-none-match", "If-Unmodified-Since", "Content-Range"})
     void aConditionInAHeaderIsRefused(String header) throws Exception {
-        assertRefused(request("PUT /v1/values/a", "second").header(header, "*"), header + " is not supported");
+        assertRefused(request("PUT /v1/values/a", "second").header(header, "*"),
+                header + " is not supported");
     }
 
     @Test
@@ -131,6 +132,7 @@ final class MistakesTest {
                 request("POST /v1/ValueService/Commit", "{'namespace':'','compares':[]}"))) {
             assertThat(send(request.header("Synod-Resumes", "true")).statusCode()).isEqualTo(200);
         }
-        assertRefused(request("PUT /v1/values/a?if_revision=0", "").header("Synod-Resumes", "true"), "unknown");
+        assertRefused(request("PUT /v1/values/a?if_revision=0", "").header("Synod-Resumes", "true"),
+                "unknown");
     }
 }
