@@ -141,8 +141,8 @@ public final class TestCluster implements AutoCloseable {
                 Configuration.initial(uuids, names.stream().map(Links::address).toList());
         List<LoopbackMember> processes = members.stream().map(TestMember::process).toList();
         awaitReturn("the cluster to be created",
-                () -> LoopbackMember.createCluster(UUID.randomUUID(), initial, InitialState.LOCAL, processes,
-                        PATIENCE));
+                () -> LoopbackMember.createCluster(UUID.randomUUID(), initial,
+                        InitialState.ofClock(System.currentTimeMillis()), processes, PATIENCE));
         awaitReady();
     }
 

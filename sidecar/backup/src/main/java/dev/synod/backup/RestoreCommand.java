@@ -77,7 +77,7 @@ final class RestoreCommand implements Callable<Result> {
                 throw new CommandException(ExitStatus.NO,
                         "there is no backup in %s; check the store and its prefix".formatted(backups));
             }
-            target.begin(LostCluster.ofBackup(emptyBackup(InitialState.LOCAL)), into);
+            target.begin(LostCluster.ofBackup(emptyBackup(InitialState.FROM_ONE)), into);
             return startsEmpty("there is no backup in " + backups + ", so");
         }
     }

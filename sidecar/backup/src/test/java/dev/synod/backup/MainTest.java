@@ -180,7 +180,7 @@ final class MainTest {
             assertThat(site.restore("Latest")).isEqualTo(new Ended(0, "restored " + latest));
             StateMachine state = site.state();
             assertThat(state.clusterId()).isEqualTo(site.id);
-            assertThat(state.revision()).isGreaterThan(revision + 1_000_000_000);
+            assertThat(state.revision()).isGreaterThan(revision);
             assertThat(state.bytes()).isGreaterThan((long) VALUES * TEXT.length());
         }
     }
@@ -211,7 +211,7 @@ final class MainTest {
 
             assertThat(site.restore("Latest", "--or-empty")).isEqualTo(new Ended(0,
                     "there is no backup in s3://backups/shop/orders, so the cluster starts empty"));
-            assertThat(site.state().revision()).isGreaterThan(revision + 1_000_000_000);
+            assertThat(site.state().revision()).isGreaterThan(revision);
         }
         site.variables.put("SYNOD_REPORT_FORMAT", "fields");
         assertThat(site.restore("Latest", "--or-empty").report()).as("a repeated attempt")
@@ -255,7 +255,7 @@ final class MainTest {
         try (Backups backups = new Backups(new FolderStore(folder), "orders", VolumeKeys.NONE)) {
             for (int writer : List.of(1, 2, 1)) {
                 backups.add(new UUID(1, writer), Instant.now(),
-                        RestoreCommand.emptyBackup(InitialState.LOCAL)::transferTo);
+                        RestoreCommand.emptyBackup(InitialState.FROM_ONE)::transferTo);
             }
         }
         site.restoresNothing("in turns");

@@ -265,8 +265,8 @@ final class UserErrorsTest {
     @CsvSource(delimiter = ';', quoteCharacter = '"', value = {
         "session close 999999 --endpoint {here}              ; session 999999 was never opened here",
         "kv put a b --fence lock:fenced:{stale} --endpoint {here} ; token {stale} | no longer valid | _STALE",
-        "kv put a b --fence lock:fenced:999999 --endpoint {here}; LOCK fenced was never given out |"
-                + " FENCING_TOKEN_UNKNOWN",
+        "kv put a b --fence lock:fenced:8999999999999999 --endpoint {here};"
+                + " LOCK fenced was never given out | FENCING_TOKEN_UNKNOWN",
         "lock break nope --reason x --endpoint {here}        ; lock nope is held by nobody | LOCK_NOT_HELD",
         "election transfer nope --to x --endpoint {here}     ; election nope | campaign first",
         "kv get nope --endpoint {here}                       ; there is no key nope",
@@ -373,8 +373,8 @@ final class UserErrorsTest {
     @ValueSource(strings = {
         "lock list", "lock show fenced -o json", "election show a", "election watch a --count 1",
         "kv get there", "kv get there -o json", "kv get '' --prefix", "kv put there b", "kv delete none",
-        "kv txn --if 'there exists' --get there", "kv watch there --from 1 --count 1", "session list -o yaml",
-        "demo counted --rounds 1"})
+        "kv txn --if 'there exists' --get there", "kv watch there --from {stale} --count 1",
+        "session list -o yaml", "demo counted --rounds 1"})
     void aResultThatCannotBeWrittenExitsWith74(String line) {
         assertThat(run("kv put there a --endpoint {here}").status()).isZero();
         Run run = Run.to(Run.failing("No space left on device"), words(line + " --endpoint {here}"));

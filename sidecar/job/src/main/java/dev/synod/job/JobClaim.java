@@ -298,7 +298,8 @@ public final class JobClaim {
     // ---- the record ---------------------------------------------------------------------------------------
 
     private void found(JobOwner.Value value) {
-        JobRecord record = value.revision() == 0 ? JobRecord.NONE : JobRecord.parse(value.text());
+        JobRecord record =
+                value.revision() == 0 ? RestoredJobs.absent(value.text()) : JobRecord.parse(value.text());
         hasRead = true;
         unreadableNanos = null;
         if (phase == Phase.RUNNING) {

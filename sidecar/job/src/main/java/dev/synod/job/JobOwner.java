@@ -13,6 +13,8 @@ public interface JobOwner {
     /**
      * The value under the key of the job.
      *
+     * @param text if the key does not exist, and the claim has a limited wait: the note of {@link
+     *     RestoredJobs}, if there is one
      * @param revision the revision of its last change; 0 if the key does not exist
      */
     record Value(String text, long revision) {}

@@ -67,7 +67,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
      * What people have asked for with {@link Control}.
      *
      * @param paused when the job was paused; 0 if it is not
-     * @param resumed the next holder of the lock skips the planned times up to this one; 0 for none
+     * @param resumed the next holder of the lock skips the planned times up to this one; 0 for none. For a
+     *     deleted job, the time of a restore ({@link RestoredJobs})
      * @param trigger one that has not started
      */
     public record Requests(long paused, String pausedBy, long resumed, @Nullable Trigger trigger) {
@@ -117,7 +118,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
     record Client(JobSettings settings, String identity, long token, long nowMillis, long sinceMillis,
             boolean hasOwnScheduler) {}
 
-    private static JobRecord withoutJob(long catchUpSeconds, long mark, long until) {
+    static JobRecord withoutJob(long catchUpSeconds, long mark, long until) {
         return new JobRecord(new JobSettings.Stored("", "", catchUpSeconds, 0, 0, 0), "", mark, until,
                 List.of(), Requests.NONE, false, Refusal.NONE);
     }
@@ -350,7 +351,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return Math.max(due, requests.resumed());
     }
 
-    /** Why a run that is due has not started, or that the current one takes too long; otherwise empty. */
+    /** Why a run has not started, or that the current one takes too long; otherwise empty. */
     public String problem(long nowSeconds) {
         if (isRunning()) {
             return isOverLimit(nowSeconds) ? settings.timeLimitError() + ", and has not ended" : "";
@@ -359,7 +360,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         long due =
                 Math.min(dueSeconds(nowSeconds), repeatMillis == 0 ? Long.MAX_VALUE : repeatMillis / 1_000);
         if (requests.isPaused() || nowSeconds <= due + START_SECONDS) {
-            return "";
+            return requests.trigger() == null && repeatMillis == 0 ? RunHistory.whyMissed(runs) : "";
         }
         Trigger trigger = requests.trigger();
         if (trigger != null && trigger.isForPastTime() && !refusal.exists()) {

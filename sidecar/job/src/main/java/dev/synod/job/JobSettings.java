@@ -21,7 +21,8 @@ public final class JobSettings {
     private static final long RETRY_MILLIS_MAX = 600_000;
     private static final int TEXT_LENGTH_MAX = 256;
     private static final long HOUR_SECONDS = 3_600;
-    private static final long YEAR_SECONDS = 366 * 24 * HOUR_SECONDS;
+    /** The longest interval, catch-up time and time limit. */
+    static final long YEAR_SECONDS = 366 * 24 * HOUR_SECONDS;
     private static final String EVERY = "@every ";
     private static final Pattern ZONE_PREFIX = Pattern.compile("(?:CRON_)?TZ=(\\S+) (.*)");
 

@@ -44,7 +44,11 @@ final class Plan {
 
     JobRecord record(String writer) {
         if (!requests.isPaused()) {
-            skipPause();
+            if (before.exists()) {
+                skipPause();
+            } else {
+                skipTimesBeforeRestore();
+            }
             decide();
         }
         return keptNext == 0
@@ -61,6 +65,18 @@ final class Plan {
             mark = last;
         }
         requests = Requests.NONE.with(requests.trigger());
+    }
+
+    /** The old cluster may have had this job. Of its times, only the one that would run now is reported. */
+    private void skipTimesBeforeRestore() {
+        long restored = requests.resumed();
+        long latest = schedule.latest(mark, now);
+        if (latest > mark && latest <= restored
+                && latest >= now - client.settings().stored.catchUpSeconds()) {
+            runs.addFirst(RestoredJobs.unknown(latest, latest));
+        }
+        mark = Math.max(mark, restored);
+        requests = Requests.NONE;
     }
 
     private void decide() {
@@ -120,7 +136,7 @@ final class Plan {
     private void miss(long first, long last) {
         if (last > mark) {
             boolean continues = !runs.isEmpty() && runs.getFirst().outcome() == Outcome.MISSED
-                    && runs.getFirst().details().trigger() == null;
+                    && runs.getFirst().details().equals(Details.of(null, 0, 0)); // no trigger, and no reason
             runs.addFirst(Run.times(Outcome.MISSED, continues ? runs.removeFirst().planned() : first, last));
             mark = last;
         }

@@ -9,7 +9,7 @@ package dev.synod.job;
  *     whether the run was meant for another client, whose reason is more important
  */
 public record Report(Run.Outcome outcome, String error, boolean isGraceful) {
-    private static final int ERROR_BYTES_MAX = 200;
+    static final int ERROR_BYTES_MAX = 200;
 
     /** Shortens the error. */
     public Report {

@@ -41,6 +41,12 @@ final class RunHistory {
         return found;
     }
 
+    /** The reason of the newest unresolved missed entry that has one; otherwise empty. */
+    static String whyMissed(List<Run> runs) {
+        return unresolved(runs).stream().filter(run -> run.outcome() == Outcome.MISSED)
+                .map(run -> run.details().error()).filter(why -> !why.isEmpty()).findFirst().orElse("");
+    }
+
     /** The newest entries. The unresolved one with the latest time always stays, and so does its alert. */
     static List<Run> shortened(List<Run> runs, int count, JobSettings.Stored settings) {
         if (runs.size() <= count) {
@@ -64,6 +70,6 @@ final class RunHistory {
         }
         long first = settings.times().between(done + 1, entry.lastMissed()).findFirst()
                 .orElse(entry.lastMissed());
-        return Run.times(Outcome.MISSED, first, entry.lastMissed());
+        return Run.times(Outcome.MISSED, first, entry.lastMissed()).ended(Outcome.MISSED, 0, entry.details());
     }
 }

@@ -15,6 +15,7 @@ import dev.synod.admin.v1.FormatRequest;
 import dev.synod.admin.v1.GetDigestRequest;
 import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.admin.v1.InitialMember;
+import dev.synod.admin.v1.InitialState;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.RaiseLevelRequest;
 import dev.synod.admin.v1.ReconfigureRequest;
@@ -114,7 +115,7 @@ final class AdminTest {
                     .setMemberId(self)
                     .addVoters(InitialMember.newBuilder().setMemberId(self)
                             .setAddress("127.0.0.1:" + node.ports().ofPeers()))
-                    .build();
+                    .setInitialState(InitialState.newBuilder().setLevel(1).setRevision(1)).build();
             assertThat(admin.format(mine).getAlready()).isFalse();
             assertThat(admin.format(mine).getAlready()).isTrue();
             assertThat(status(admin).getActivated()).isFalse();

@@ -79,8 +79,8 @@ final class Cluster implements AutoCloseable {
             uuids.add(UUID.randomUUID());
             addresses.add("peer-" + i + ".invalid:7401");
         }
-        LoopbackMember.createCluster(id, Configuration.initial(uuids, addresses), InitialState.LOCAL, members,
-                PATIENCE);
+        LoopbackMember.createCluster(id, Configuration.initial(uuids, addresses), InitialState.FROM_ONE,
+                members, PATIENCE);
     }
 
     /** Returns settings for a process that often takes snapshots. */

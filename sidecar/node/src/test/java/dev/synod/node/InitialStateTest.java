@@ -98,6 +98,8 @@ final class InitialStateTest {
             format.getInitialStateBuilder().setLevel(1);
             assertThatThrownBy(() -> admin.format(format.build()))
                     .hasMessageContaining("INVALID_ARGUMENT: initial_state.revision is 0; allowed: 1 to");
+            assertThatThrownBy(() -> admin.format(format.clearInitialState().build()))
+                    .hasMessageContaining("INVALID_ARGUMENT: initial_state is not set");
         } finally {
             channel.shutdownNow();
         }

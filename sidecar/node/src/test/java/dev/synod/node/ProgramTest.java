@@ -8,6 +8,7 @@ import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.FormatRequest;
 import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.admin.v1.InitialMember;
+import dev.synod.admin.v1.InitialState;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.node.core.ExitCode;
@@ -115,7 +116,7 @@ final class ProgramTest {
         admin.format(FormatRequest.newBuilder().setClusterId(cluster).setMemberId(member)
                 .addVoters(InitialMember.newBuilder().setMemberId(member)
                         .setAddress("127.0.0.1:" + port(1)))
-                .build());
+                .setInitialState(InitialState.newBuilder().setLevel(1).setRevision(1)).build());
         admin.activate(ActivateRequest.newBuilder().setClusterId(cluster).build());
         awaitProbe("/healthz/ready");
         MemberStatus status = admin.getStatus(GetStatusRequest.getDefaultInstance()).getStatus();

@@ -3,6 +3,7 @@ package dev.synod.state;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Entry;
 import dev.synod.paxos.Payload;
+import java.util.List;
 
 /**
  * The state with which a new cluster starts. Each initial voter gets it as a snapshot at index 1 when its
@@ -15,8 +16,8 @@ import dev.synod.paxos.Payload;
 public record InitialState(int level, long revision) {
     /** Below 2^53, so that programs that read JSON numbers as doubles get revisions exactly. */
     public static final long REVISION_MAX = 8_999_999_999_999_999L;
-    /** The highest level of this build, with small revisions. */
-    public static final InitialState LOCAL = new InitialState(Level.KNOWN, 1);
+    /** The highest level of this build, with small revisions. Each such cluster issues the same tokens. */
+    public static final InitialState FROM_ONE = new InitialState(Level.KNOWN, 1);
 
     /** @throws IllegalArgumentException with the value and what is allowed */
     public InitialState {
@@ -28,10 +29,21 @@ public record InitialState(int level, long revision) {
         }
     }
 
+    /**
+     * The highest level of this build, with the time in microseconds as revision. No cluster makes a million
+     * changes in a second, so that is above the tokens of all earlier clusters.
+     */
+    public static InitialState ofClock(long nowMillis) {
+        return new InitialState(Level.KNOWN, nowMillis * 1_000);
+    }
+
     /** Turns a state without entries into this one, and returns its snapshot. */
     public StateSnapshot snapshot(StateMachine empty) {
         empty.apply(new Entry(1, Ballot.BOTTOM, new Payload.Agreement(level, Limits.STATE_BYTES_MAX)));
-        return revision == empty.revision() ? empty.capture() : snapshotAt(empty, revision);
+        if (revision != empty.revision()) {
+            move(empty, revision);
+        }
+        return empty.capture();
     }
 
     /**
@@ -40,11 +52,17 @@ public record InitialState(int level, long revision) {
      *
      * @param state a state without history that no member runs
      * @param revision greater than the revisions of its values, nodes and tokens
+     * @param puts at least one. They get that revision, and are stored even if the state is full
      */
-    public static StateSnapshot snapshotAt(StateMachine state, long revision) {
+    public static StateSnapshot snapshotAt(StateMachine state, long revision, List<Operation> puts) {
+        move(state, revision - 1);
+        state.storeWithoutHistory(puts);
+        return state.capture();
+    }
+
+    private static void move(StateMachine state, long revision) {
         Element.Header old = state.header();
         state.restore(new Element.Header(old.clusterId(), old.index(), revision, revision, old.nextSession(),
                 old.term(), old.level(), old.stateBytesMax(), old.firstWithKey()));
-        return state.capture();
     }
 }

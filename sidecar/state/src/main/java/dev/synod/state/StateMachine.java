@@ -207,6 +207,12 @@ public final class StateMachine {
         return values.compact(ledger.revision());
     }
 
+    /** Changes values outside the log and the quota, for {@link InitialState#snapshotAt}. */
+    void storeWithoutHistory(List<Operation> puts) {
+        commits.commit(new Command.Commit(Request.NONE, List.of(), puts, List.of(), List.of()));
+        values.compact(ledger.revision());
+    }
+
     // Estimates.
 
     /**

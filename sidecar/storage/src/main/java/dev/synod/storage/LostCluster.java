@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * Entries that only the other members had are lost.
  *
  * <p><b>The new cluster</b> has another id and another member, ballots and epochs that start again, and the
- * same indices. Messages of old members cannot affect it. The commands that the caller adds come next in its
- * log. They must raise the revision by a large number, so that no fencing token is issued twice.
+ * same indices. Messages of old members cannot affect it. It starts with a state that the caller calculates,
+ * whose revision must be so high that no fencing token is issued twice.
  *
  * <p>The source is only read. Immutable.
  */
@@ -179,18 +179,6 @@ public final class LostCluster {
         return losses;
     }
 
-    /** The recovered state and entries, followed by these commands. */
-    public InitialContent followedBy(List<Bytes> commands, SnapshotFormat format) {
-        List<Entry> all = new ArrayList<>();
-        for (Entry entry : entries) {
-            all.add(InitialContent.rewritten(entry));
-        }
-        for (Bytes command : commands) {
-            all.add(InitialContent.command(index + all.size() + 1, command));
-        }
-        return new InitialContent(format, index, state, state.stream().mapToLong(Bytes::length).sum(), all);
-    }
-
     /**
      * Turns an empty volume into the volume of the only, activated member of a new cluster; durable when this
      * returns. A crash within it leaves the volume {@link VolumeState#EMPTY}: it can be done again.
@@ -199,7 +187,7 @@ public final class LostCluster {
      * @param newCluster its identity, never used before
      * @param member its identity, never used before
      * @param address where peers will reach the member
-     * @param content from {@link #followedBy}, or the state after applying that
+     * @param content the state after all entries
      * @throws NotRecoverableException when the volume is not empty, or {@code newCluster} is the old one
      * @throws DiskFullException when there is no space; the volume stays empty
      */

@@ -144,10 +144,7 @@ public final class Volume implements AutoCloseable {
         format(cluster, member, initial, activated, null);
     }
 
-    /**
-     * Formats a volume with an initial state and entries, all of them decided. All initial voters of a
-     * cluster must get the same content.
-     */
+    /** Formats a volume with an initial state. All initial voters of a cluster must get the same one. */
     public void format(UUID cluster, UUID member, Configuration initial, boolean activated,
             @Nullable InitialContent inherited) throws DiskFullException {
         require(state == VolumeState.EMPTY, "only an empty volume can be formatted; this one is " + state);
@@ -174,18 +171,16 @@ public final class Volume implements AutoCloseable {
 
     private void inherit(Identity identity, Spares prepared, PromiseFile promise, InitialContent inherited)
             throws DiskFullException {
-        Snapshot snapshot = null;
-        if (inherited.index() > 0) {
-            try (SnapshotStore store = new SnapshotStore(disk, limits, identity.cluster())) {
-                SnapshotWriter writer = store.begin(inherited.format(), inherited.index(), identity.initial(),
-                        Seal.NONE, inherited.stateBytes());
-                for (Bytes piece : inherited.state()) {
-                    writer.append(piece);
-                }
-                snapshot = writer.finish();
+        Snapshot snapshot;
+        try (SnapshotStore store = new SnapshotStore(disk, limits, identity.cluster())) {
+            SnapshotWriter writer = store.begin(inherited.format(), inherited.index(), identity.initial(),
+                    Seal.NONE, inherited.stateBytes());
+            for (Bytes piece : inherited.state()) {
+                writer.append(piece);
             }
+            snapshot = writer.finish();
         }
-        try (Wal first = Wal.inherit(disk, identity, prepared, snapshot, inherited)) {
+        try (Wal first = Wal.inherit(disk, identity, prepared, snapshot)) {
             promise.attest(first.fold().promised(), first.sequence());
         }
     }

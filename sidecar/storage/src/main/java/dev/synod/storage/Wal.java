@@ -1,7 +1,6 @@
 package dev.synod.storage;
 
 import dev.synod.paxos.DurableState;
-import dev.synod.paxos.Entry;
 import dev.synod.paxos.Seal;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.WalRecord;
@@ -76,16 +75,11 @@ final class Wal implements AutoCloseable {
     /**
      * Writes the log of a new volume with initial content; durable and sealed when this returns.
      *
-     * @param snapshot the initial snapshot, already durable; null when there are only entries
+     * @param snapshot the initial snapshot, already durable
      */
-    static Wal inherit(
-            CheckedDisk disk,
-            Identity owner,
-            Spares spares,
-            @Nullable Snapshot snapshot,
-            InitialContent inherited)
+    static Wal inherit(CheckedDisk disk, Identity owner, Spares spares, Snapshot snapshot)
             throws DiskFullException {
-        long base = inherited.index();
+        long base = snapshot.index();
         DurableState opening =
                 new DurableState(owner.activated(), InitialContent.BALLOT, InitialContent.BALLOT,
                         Seal.NONE, owner.initial(), base, snapshot, base, base);
@@ -94,13 +88,6 @@ final class Wal implements AutoCloseable {
         try {
             wal.rotate(List.of());
             wal.sync();
-            for (List<Entry> entries : inherited.batches()) {
-                List<WalRecord> records = new ArrayList<>();
-                entries.forEach(entry -> records.add(new WalRecord.Appended(entry)));
-                records.add(new WalRecord.Decided(entries.getLast().index()));
-                wal.append(records);
-                wal.sync();
-            }
             wal.seal();
             return wal;
         } catch (DiskFullException | RuntimeException e) {

@@ -52,8 +52,7 @@ final class FileDiskRenewalTest {
         try (FileDiskRenewal renewal = FileDiskRenewal.open(volume, VolumeKeys.NONE, NEW_CLUSTER, step)) {
             if (!renewal.isDone() && !renewal.isWritten()) {
                 LostCluster lost = renewal.lostCluster(Damage.REFUSED);
-                renewal.write(lost, NEW_MEMBER, "here:1",
-                        lost.followedBy(List.of(Bytes.of(new byte[] {7})), SnapshotFormat.CRC_32C));
+                renewal.write(lost, NEW_MEMBER, "here:1", LostClusterTest.after(lost));
             }
             if (!renewal.isDone()) {
                 renewal.finish();

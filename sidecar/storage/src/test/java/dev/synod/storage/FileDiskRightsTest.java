@@ -2,7 +2,6 @@ package dev.synod.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Seal;
 import dev.synod.storage.LostCluster.Damage;
 import java.io.IOException;
@@ -86,8 +85,7 @@ final class FileDiskRightsTest {
         UUID cluster = new UUID(9, 1);
         try (FileDiskRenewal renewal = FileDiskRenewal.open(folder, VolumeKeys.NONE, cluster)) {
             LostCluster lost = renewal.lostCluster(Damage.REFUSED);
-            renewal.write(lost, new UUID(9, 2), "here:1",
-                    lost.followedBy(List.of(Bytes.of(new byte[1])), SnapshotFormat.CRC_32C));
+            renewal.write(lost, new UUID(9, 2), "here:1", LostClusterTest.after(lost));
             renewal.finish();
         }
         Path before = folder.resolve(".before-" + cluster);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class LostClusterTest {
     private static final UUID NEW_CLUSTER = new UUID(70, 1);
     private static final UUID NEW_MEMBER = new UUID(70, 2);
-    private static final Bytes NEW_ERA = Bytes.of(new byte[] {9, 9, 9});
+    private static final Bytes NEW_STATE = Bytes.of(new byte[] {9, 9, 9});
 
     private static MemoryDisk lived(int steps) throws DiskFullException {
         MemoryDisk disk = new MemoryDisk();
@@ -44,10 +44,16 @@ final class LostClusterTest {
         return disk;
     }
 
+    /** Stands for the state after all entries and the command of a new era. */
+    static InitialContent after(LostCluster lost) {
+        return new InitialContent(SnapshotFormat.CRC_32C, lost.last() + 1, List.of(NEW_STATE),
+                NEW_STATE.length());
+    }
+
     private static MemoryDisk begun(LostCluster lost) throws Exception {
         MemoryDisk target = new MemoryDisk();
         lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1",
-                lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C));
+                after(lost));
         return target;
     }
 
@@ -74,10 +80,23 @@ final class LostClusterTest {
     }
 
     @Test
-    void theNewMemberHoldsTheOldStateTheOldCommandsAndThenTheAddedOne() throws Exception {
+    void theStateAndAllEntriesAfterItAreRead() throws Exception {
         MemoryDisk survivor = lived(60);
         Recovered old = start(survivor.copy());
         LostCluster lost = LostCluster.ofVolume(survivor, Damage.REFUSED);
+
+        assertThat(lost.index()).isEqualTo(Objects.requireNonNull(old.snapshot()).index());
+        assertThat(state(lost)).isEqualTo(Life.stateBytes(lost.index()));
+        assertThat(lost.last()).as("also those that are not known to be decided").isEqualTo(old.last())
+                .isGreaterThan(lost.decided());
+        for (Entry entry : lost.entries()) {
+            assertThat(entry.payload()).isEqualTo(Life.entry(entry.index()).payload());
+        }
+    }
+
+    @Test
+    void theNewMemberIsTheOnlyVoterAndHoldsTheNewState() throws Exception {
+        LostCluster lost = LostCluster.ofVolume(lived(60), Damage.REFUSED);
         MemoryDisk target = begun(lost);
         Recovered recovered = start(target);
 
@@ -87,18 +106,13 @@ final class LostClusterTest {
         assertThat(recovered.activated()).isTrue();
         assertThat(recovered.configuration())
                 .isEqualTo(Configuration.initial(List.of(NEW_MEMBER), List.of("here:1")));
-        assertThat(recovered.last()).isEqualTo(old.last() + 1);
-        assertThat(recovered.decided()).isEqualTo(recovered.last());
-        assertThat(recovered.log().getLast().payload()).isEqualTo(new Payload.Command(NEW_ERA));
+        assertThat(recovered.last()).isEqualTo(lost.last() + 1).isEqualTo(recovered.decided());
         Snapshot snapshot = Objects.requireNonNull(recovered.snapshot());
-        assertThat(snapshot.index()).isEqualTo(Objects.requireNonNull(old.snapshot()).index());
+        assertThat(snapshot.index()).isEqualTo(recovered.last());
         assertThat(snapshot.seal()).isEqualTo(Seal.NONE);
-        for (Entry entry : recovered.log().subList(0, recovered.log().size() - 1)) {
-            assertThat(entry.payload()).isEqualTo(Life.entry(entry.index()).payload());
-        }
         try (Volume volume = Volume.open(target, Life.LIMITS)) {
             volume.recover(2);
-            assertThat(volume.readSnapshotState(snapshot)).isEqualTo(Life.stateBytes(snapshot.index()));
+            assertThat(volume.readSnapshotState(snapshot)).isEqualTo(NEW_STATE.array());
         }
     }
 
@@ -117,7 +131,6 @@ final class LostClusterTest {
     void aNewCampaignUsesABallotAboveThatOfTheOldVolume() throws Exception {
         Recovered recovered = start(begun(LostCluster.ofVolume(lived(60), Damage.REFUSED)));
         assertThat(recovered.promised()).isEqualTo(new Ballot(0, 1, 1)).isEqualTo(recovered.accepted());
-        assertThat(recovered.log()).allMatch(entry -> entry.proposedAt().equals(recovered.accepted()));
     }
 
     @Test
@@ -133,17 +146,7 @@ final class LostClusterTest {
         LostCluster lost = LostCluster.ofVolume(lived(5), Damage.REFUSED);
         assertThat(lost.index()).isZero();
         assertThat(lost.state()).isEmpty();
-        Recovered recovered = start(begun(lost));
-        assertThat(recovered.snapshot()).isNull();
-        assertThat(recovered.base()).isZero();
-        assertThat(recovered.log()).hasSize((int) lost.last() + 1);
-    }
-
-    @Test
-    void entriesThatAreNotKnownToBeDecidedAreRecoveredToo() throws Exception {
-        LostCluster lost = LostCluster.ofVolume(lived(60), Damage.REFUSED);
-        assertThat(lost.decided()).isLessThan(lost.last());
-        assertThat(start(begun(lost)).decided()).isEqualTo(lost.last() + 1);
+        assertThat(lost.entries().getFirst().index()).isOne();
     }
 
     @Test
@@ -163,8 +166,7 @@ final class LostClusterTest {
         Recovered recovered = start(begun(LostCluster.ofVolume(disk, Damage.REFUSED)));
         assertThat(recovered.configuration().epoch()).isZero();
         assertThat(recovered.configuration().observers()).isEmpty();
-        assertThat(recovered.log().subList(0, 3))
-                .allMatch(entry -> entry.payload() instanceof Payload.LeaderStart);
+        assertThat(recovered.log()).isEmpty();
     }
 
     private static WalRecord appended(long index, Payload payload) {
@@ -184,9 +186,8 @@ final class LostClusterTest {
                 life.volume.sync();
             }
         }
-        MemoryDisk target = begun(LostCluster.ofVolume(disk, Damage.REFUSED));
-        assertThat(target.list().stream().filter(name -> name.endsWith(".wal")).count()).isGreaterThan(2);
-        assertThat(start(target).last()).isEqualTo(401);
+        assertThat(disk.list().stream().filter(name -> name.endsWith(".wal")).count()).isGreaterThan(2);
+        assertThat(LostCluster.ofVolume(disk, Damage.REFUSED).entries()).hasSize(400);
     }
 
     @Test
@@ -203,7 +204,7 @@ final class LostClusterTest {
         List<String> names = target.list();
         assertThatThrownBy(
                 () -> lost.begin(target, Life.LIMITS, NEW_CLUSTER, NEW_MEMBER, "here:1",
-                        lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C)))
+                        after(lost)))
                 .isInstanceOf(NotRecoverableException.class)
                 .hasMessageContaining(Samples.MEMBER.toString());
         assertThat(target.list()).isEqualTo(names);
@@ -213,7 +214,7 @@ final class LostClusterTest {
     void theOldClustersIdIsRefusedForTheNew() throws Exception {
         LostCluster lost = LostCluster.ofVolume(lived(5), Damage.REFUSED);
         assertThatThrownBy(() -> lost.begin(new MemoryDisk(), Life.LIMITS, Samples.CLUSTER, NEW_MEMBER,
-                "here:1", lost.followedBy(List.of(NEW_ERA), SnapshotFormat.CRC_32C)))
+                "here:1", after(lost)))
                 .isInstanceOf(NotRecoverableException.class);
     }
 
@@ -292,8 +293,8 @@ final class LostClusterTest {
         assertThat(lost.cluster()).isEqualTo(Samples.CLUSTER);
         assertThat(state(lost)).isEqualTo(state);
         Recovered recovered = start(begun(lost));
-        assertThat(recovered.base()).isEqualTo(42);
-        assertThat(recovered.last()).isEqualTo(43);
+        assertThat(lost.last()).isEqualTo(42);
+        assertThat(recovered.base()).isEqualTo(43).isEqualTo(recovered.last());
         assertThat(recovered.configuration().epoch()).isZero();
     }
 

@@ -33,7 +33,7 @@ final class ModuleDependenciesTest {
             new Rule("dev.synod.admin", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
                     "dev.synod.coordination.v1", "dev.synod.paxos", "dev.synod.state", "dev.synod.storage",
                     "dev.synod.node.core", "dev.synod.node.tls", "io.grpc", "com.google", "org.snakeyaml",
-                    "picocli", "dev.synod.bytes"),
+                    "picocli", "dev.synod.bytes", "dev.synod.job"),
             new Rule("dev.synod.cli", "dev.synod.client", "dev.synod.api", "dev.synod.spec",
                     "dev.synod.coordination.v1", "dev.synod.admin", "dev.synod.paxos", "dev.synod.state",
                     "dev.synod.storage", "dev.synod.member", "dev.synod.node", "io.grpc", "io.netty.buffer",

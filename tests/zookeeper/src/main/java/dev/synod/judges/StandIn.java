@@ -132,7 +132,7 @@ public final class StandIn implements AutoCloseable {
         List<UUID> members = peers.stream().map(StandIn::named).toList();
         List<String> addresses = peers.size() == 1 ? List.of("alone.invalid:7401") : peers;
         Formatted outcome = node.format(named(String.join(",", peers)), members.get(index),
-                Configuration.initial(members, addresses), InitialState.LOCAL);
+                Configuration.initial(members, addresses), InitialState.FROM_ONE);
         if (!(outcome instanceof Formatted.Done)) {
             node.close();
             throw new IllegalStateException("the volume cannot be formatted: " + outcome);

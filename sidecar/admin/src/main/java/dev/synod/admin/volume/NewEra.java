@@ -2,7 +2,6 @@ package dev.synod.admin.volume;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
@@ -15,6 +14,7 @@ import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.InitialContent;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.SnapshotFormat;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -22,13 +22,14 @@ import java.util.UUID;
 /**
  * The content of the new cluster's volume. It is calculated in memory before anything is written.
  *
- * @param content the old log with commands that begin the era; or the state after them, if the new cluster
- *     starts at another revision than they lead to
+ * @param content the state with which the new cluster starts
  * @param revisionBefore the revision of the old state
  * @param revisionAfter the first revision of the new cluster; all its fencing tokens are greater
  * @param sessions the number of open sessions in the old state
  * @param locks the number of locks in use
  * @param elections the number of elections with candidates
+ * @param jobsInDoubt the jobs with a planned time, a trigger or a repetition that the old cluster may have
+ *     run, and that the new one does not run
  */
 public record NewEra(
         InitialContent content,
@@ -36,7 +37,8 @@ public record NewEra(
         long revisionAfter,
         int sessions,
         int locks,
-        int elections) {
+        int elections,
+        List<String> jobsInDoubt) {
     private static final int NAMES_MAX = 1_000_000;
 
     public static NewEra of(LostCluster lost, UUID cluster, RevisionOptions options) {
@@ -58,13 +60,12 @@ public record NewEra(
                 ids.add(UUID.randomUUID());
             }
             ids.add(cluster);
-            List<Bytes> commands = new ArrayList<>();
-            ids.forEach(id -> commands.add(CommandCodec.encode(new Command.NewEra(id))));
             long before = state.revision();
             int sessions = state.sessions().size();
             int locks = state.locks(KeyRange.ALL, NAMES_MAX).size();
             int elections = state.elections(KeyRange.ALL, NAMES_MAX).size();
-            commands.forEach(command -> state.apply(state.appliedIndex() + 1, command));
+            ids.forEach(
+                    id -> state.apply(state.appliedIndex() + 1, CommandCodec.encode(new Command.NewEra(id))));
             if (state.revision() < before + eras * Command.NewEra.LEAP
                     || !state.clusterId().equals(cluster)) {
                 throw new IllegalStateException(
@@ -72,11 +73,10 @@ public record NewEra(
                                 .formatted(before, state.revision(), state.clusterId()));
             }
             long after = options.revision(before, state.revision());
-            SnapshotFormat format = SnapshotFormat.ofLevel(state.level());
-            InitialContent content = after == state.revision()
-                    ? lost.followedBy(commands, format)
-                    : content(format, InitialState.snapshotAt(state, after));
-            return new NewEra(content, before, after, sessions, locks, elections);
+            JobChanges jobs = JobChanges.of(state, Instant.now().getEpochSecond());
+            InitialContent content = content(SnapshotFormat.ofLevel(state.level()),
+                    InitialState.snapshotAt(state, after, jobs.puts()));
+            return new NewEra(content, before, after, sessions, locks, elections, jobs.inDoubt());
         } catch (MalformedException | IllegalArgumentException e) {
             throw new CommandException(ExitStatus.DATA,
                     "the state in the %s cannot be read: %s; use the volume of another member, or a backup"
@@ -87,7 +87,7 @@ public record NewEra(
 
     /** The chunks are created while they are written, because the heap has no space for another copy. */
     private static InitialContent content(SnapshotFormat format, StateSnapshot snapshot) {
-        return InitialContent.ofState(format, snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
+        return new InitialContent(format, snapshot.index(), snapshot.chunks(), snapshot.lengthBytes());
     }
 
     private static StateMachine replay(LostCluster lost, UUID cluster) {

@@ -11,23 +11,21 @@ import picocli.CommandLine.Option;
 /** The options that choose the first revision of a restored or recovered cluster. */
 public final class RevisionOptions {
     private static final String TIME = "Time";
-    /** The year 2001 in microseconds. A cluster that starts at revision 1 never gets there. */
-    private static final long CLOCK_LEAST = 1_000_000_000_000_000L;
 
     // spotless:off
     @Option(names = "--first-revision", paramLabel = "Time|N",
             description = """
-                    The lowest revision at which the new cluster starts; default $SYNOD_FIRST_REVISION. Time \
-                    is the clock in microseconds, so fencing tokens are greater than those of all earlier \
-                    clusters. It is the default if the old cluster started from the clock. Otherwise the \
-                    default is the old revision plus at least 1,000,000,000.""")
+                    The lowest revision at which the new cluster starts; default $SYNOD_FIRST_REVISION, or \
+                    Time. Time is the clock in microseconds, so fencing tokens are greater than those of all \
+                    earlier clusters. A number has an effect only if it is greater. If the clock is behind \
+                    the old revision, the cluster starts at least 1,000,000,000 above that.""")
     private @Nullable String first;
 
     @Option(names = "--era", paramLabel = "N", defaultValue = "1",
             description = """
-                    The number of this recovery, if the revision does not come from the clock: 1, the \
-                    default, for the first cluster that is created from the old one, 2 for the second, and \
-                    so on. Each step adds 2,000,000,000 to the revision.""")
+                    The number of this recovery, if the old revision is ahead of the clock: 1, the default, \
+                    for the first cluster that is created from the old one, 2 for the second, and so on. \
+                    Each step adds 2,000,000,000 to the old revision.""")
     private int era = 1;
     // spotless:on
 
@@ -74,12 +72,10 @@ public final class RevisionOptions {
      */
     long revision(long before, long leapt) {
         String text = text();
-        if (!text.equals(TIME) && !(text.isEmpty() && before >= CLOCK_LEAST)) {
-            return text.isEmpty() ? leapt : Math.max(leapt, Long.parseLong(text));
-        }
+        long lowest = text.isEmpty() || text.equals(TIME) ? 0 : Long.parseLong(text);
         long now = clock();
         // A leap puts a young cluster up to 17 minutes ahead of the clock, and the next cluster would repeat
         // its tokens. So it counts only if the user asks for it, or if the clock is behind the old cluster.
-        return now > before && era == 1 ? now : Math.max(now, leapt);
+        return now > before && now >= lowest && era == 1 ? now : Math.max(Math.max(now, lowest), leapt);
     }
 }

@@ -32,6 +32,8 @@ public final class Target {
     /** The help of {@code --into}. */
     public static final String INTO = "The folder for the new volume, which must be empty or not exist yet.";
 
+    private static final int JOBS_SHOWN_MAX = 20;
+
     /** The folder of the new volume. */
     private Path folder = Path.of("");
 
@@ -232,6 +234,7 @@ public final class Target {
                 .with("sessions", newEra.sessions())
                 .with("locks", newEra.locks())
                 .with("elections", newEra.elections())
+                .with("jobsInDoubt", newEra.jobsInDoubt())
                 .with("losses", List.copyOf(lost.losses()))
                 .with("volume", folder.toAbsolutePath().normalize().toString())
                 .with("cluster", cluster.toString())
@@ -253,6 +256,14 @@ public final class Target {
                 .append(" elections in use; sessions not renewed will expire\n");
         for (String loss : lost.losses()) {
             text.append("LOST       ").append(loss).append('\n');
+        }
+        List<String> jobs = newEra.jobsInDoubt();
+        if (!jobs.isEmpty()) {
+            text.append("""
+                    jobs       %s%s
+                               may have run since, and do not repeat those runs; see synodctl job show
+                    """.formatted(String.join(", ", jobs.stream().limit(JOBS_SHOWN_MAX).toList()),
+                    jobs.size() > JOBS_SHOWN_MAX ? " and " + (jobs.size() - JOBS_SHOWN_MAX) + " more" : ""));
         }
         text.append("revision   ").append(newEra.revisionBefore()).append(" -> ")
                 .append(newEra.revisionAfter()).append(": every fencing token will be greater\n");

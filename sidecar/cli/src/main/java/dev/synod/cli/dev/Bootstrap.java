@@ -7,6 +7,7 @@ import dev.synod.admin.v1.InitialMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.state.InitialState;
+import dev.synod.state.Level;
 import dev.synod.storage.ReadOnlyFileDisk;
 import dev.synod.storage.VolumeInspection;
 import dev.synod.storage.VolumeReport;
@@ -82,8 +83,13 @@ final class Bootstrap {
                 .map(voter -> InitialMember.newBuilder()
                         .setMemberId(voter.id().toString()).setAddress(voter.address()).build())
                 .toList();
+        // After an interruption, the other volumes must get the revision of those that are formatted.
+        InitialState initial = plan.voters().stream().map(voter -> port(ports, voter).status())
+                .filter(status -> status.getPhase() == Phase.PHASE_RUNNING).findFirst()
+                .map(status -> new InitialState(Level.KNOWN, status.getRevision()))
+                .orElseGet(() -> InitialState.ofClock(System.currentTimeMillis()));
         for (MemberPlan voter : plan.voters()) {
-            port(ports, voter).format(plan.cluster(), voter.id(), voters, InitialState.LOCAL);
+            port(ports, voter).format(plan.cluster(), voter.id(), voters, initial);
         }
         // Another release may have formatted some volumes before it was interrupted.
         if (plan.voters().stream().map(voter -> port(ports, voter).digest()).distinct().count() > 1) {

@@ -2,20 +2,33 @@ package dev.synod.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.port.AdminPort;
+import dev.synod.admin.v1.Phase;
+import dev.synod.node.core.Resolver;
+import dev.synod.node.settings.Setting;
+import dev.synod.node.testing.LoopbackMember;
 import dev.synod.paxos.Configuration;
+import dev.synod.state.InitialState;
+import dev.synod.state.Level;
 import dev.synod.storage.FileDisk;
 import dev.synod.storage.Volume;
 import dev.synod.storage.VolumeLimits;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The decisions before any process starts. */
+/** The creation of a local cluster, and the decisions before it. */
 final class BootstrapTest {
     private static final VolumeLimits LIMITS = VolumeLimits.withSegments(64 << 10);
 
@@ -58,6 +71,42 @@ final class BootstrapTest {
         check();
         format(PLAN.cluster(), false);
         assertThat(check()).isTrue();
+    }
+
+    @Test
+    @Tag("whole")
+    void anInterruptedBootstrapGivesAllVotersTheSameRevision() throws Exception {
+        List<MemberPlan> voters = new ArrayList<>();
+        List<LoopbackMember> members = new ArrayList<>();
+        Map<MemberPlan, AdminPort> ports = new LinkedHashMap<>();
+        try (StateFolder state = StateFolder.kept(folder)) {
+            for (String name : List.of("member-0", "member-1", "member-2")) {
+                var member =
+                        new LoopbackMember(LoopbackMember.settings(folder.resolve(name), name, "127.0.0.1"),
+                                (code, message, cause) -> {}, Resolver.SYSTEM);
+                members.add(member);
+                voters.add(new MemberPlan(name, member.id(), true, new Ports(1, 2, 3, 4, 5),
+                        member.node().ports().ofPeers()));
+                ports.put(voters.getLast(), new AdminPort(member.address(Setting.LISTEN_ADMIN)));
+            }
+            var plan = new Plan(PLAN.cluster(), "c", voters);
+            members.get(1).node().format(plan.cluster(), voters.get(1).id(),
+                    Configuration.initial(voters.stream().map(MemberPlan::id).toList(),
+                            voters.stream().map(MemberPlan::address).toList()),
+                    new InitialState(Level.KNOWN, 77));
+            members.get(1).node().close();
+            members.get(1).restart();
+            await().atMost(Duration.ofMinutes(1)).until(() -> ports.values().stream()
+                    .map(AdminPort::statusIfAny)
+                    .allMatch(status -> status != null && status.getPhase() != Phase.PHASE_STARTING));
+
+            new Bootstrap(state, plan).run(ports);
+
+            assertThat(ports.values()).allMatch(port -> port.status().getRevision() == 77);
+        } finally {
+            ports.values().forEach(AdminPort::close);
+            members.forEach(LoopbackMember::close);
+        }
     }
 
     @Test

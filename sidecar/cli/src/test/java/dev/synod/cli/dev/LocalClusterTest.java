@@ -49,9 +49,11 @@ final class LocalClusterTest {
     @TempDir private static Path folder = Path.of("");
 
     private static @Nullable LocalCluster cluster;
+    private static long startedMicros;
 
     @BeforeAll
     static void start() throws Exception {
+        startedMicros = System.currentTimeMillis() * 1_000;
         cluster = started();
     }
 
@@ -103,6 +105,15 @@ final class LocalClusterTest {
         assertThat(run("kv", "delete", "config/a").status()).isZero();
         assertThat(run("kv", "get", "config/a").status()).isEqualTo(1);
         assertThat(run("kv", "delete", "config/a").status()).isEqualTo(1);
+    }
+
+    @Test
+    @Order(1)
+    void revisionsStartFromTheClockSoAPositionInAnEarlierClusterIsRefused() {
+        long revision = json(run("kv", "put", "clock", "1", "-o", "json")).get("revision").getAsLong();
+
+        assertThat(revision).isGreaterThan(startedMicros);
+        assertThat(run("kv", "watch", "clock", "--from", startedMicros, "--count", "1").status()).isNotZero();
     }
 
     @Test

@@ -31,6 +31,7 @@ final class SidecarForTestsTest {
             JsonObject addresses = JsonParser.parseString(out.readLine()).getAsJsonObject();
             Run put = Run.of("kv", "put", "a", "blue", "--endpoint", addresses.get("endpoint").getAsString());
             assertThat(put.status()).as(put.err()).isZero();
+            assertThat(put.out()).as("a revision from the clock").containsPattern("revision [0-9]{16}");
             URI value = URI.create("http://" + addresses.get("httpEndpoint").getAsString() + "/v1/values/a");
             try (InputStream body = value.toURL().openStream()) {
                 assertThat(body).asString(StandardCharsets.UTF_8).contains("blue");

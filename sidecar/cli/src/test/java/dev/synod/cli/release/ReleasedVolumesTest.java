@@ -76,7 +76,8 @@ final class ReleasedVolumesTest {
                 "--yes", "--address", "here:1");
         assertThat(run.status()).as(run.err()).isZero();
         StateMachine state = volumes.state("new", Long.MAX_VALUE);
-        assertThat(withoutHistory(SampleCluster.contents(state)))
+        String note = "(?s)value default/_synod-job/: '.*?', version 1, .*?\n"; // the time of the restore
+        assertThat(withoutHistory(SampleCluster.contents(state)).replaceFirst(note, ""))
                 .isEqualTo(withoutHistory(volumes.contents()));
         assertThat(state.revision()).isGreaterThan(Command.NewEra.LEAP);
     }

@@ -27,6 +27,7 @@ import dev.synod.storage.VolumeLimits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +67,25 @@ final class OldCluster {
         apply(Command.Commit.of(Request.NONE, new Operation.Put(part + "replica-1-o", Bytes.EMPTY, session)));
         apply(new Command.AcquireLock(Request.unremembered(session), part + "shard-1-0", "o",
                 LockMode.EXCLUSIVE, 1, false));
+        return this;
+    }
+
+    OldCluster put(String key, String text) {
+        apply(Command.Commit.of(Request.NONE,
+                new Operation.Put(key, Bytes.of(text.getBytes(StandardCharsets.UTF_8)))));
+        return this;
+    }
+
+    /** Stores values until the state refuses even a small one. */
+    OldCluster fill() {
+        int number = 0;
+        for (int bytes = 1 << 16; bytes > 0; bytes /= 4) {
+            Bytes value = Bytes.of(new byte[bytes]);
+            while (apply(Command.Commit.of(Request.NONE,
+                    new Operation.Put("default/" + number, value))) instanceof Reply.Committed) {
+                number++;
+            }
+        }
         return this;
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.cli.volume;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -7,6 +8,7 @@ import com.google.gson.JsonParser;
 import dev.synod.admin.volume.NewEra;
 import dev.synod.admin.volume.RevisionOptions;
 import dev.synod.cli.Run;
+import dev.synod.job.JobRecord;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
 import dev.synod.state.KeyRange;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -308,39 +311,42 @@ final class VolumeCommandTest {
     }
 
     @Test
-    void aSecondClusterFromTheSameBackupHasGreaterTokens() throws Exception {
-        OldCluster cluster = new OldCluster().grant(20);
-        Path backup = folder.resolve("backup");
-        cluster.backUpTo(backup);
-        Run.of("volume", "restore", backup, "--into", fresh(), "--yes", "--address", "here:1");
-        StateMachine first = OldCluster.start(fresh());
-        Path second = folder.resolve("second");
-        Run run = Run.of("volume", "restore", backup, "--into", second, "--yes", "--address", "here:1",
-                "--era", "2");
+    void aSecondClusterFromASourceAheadOfTheClockHasGreaterTokensWithAnotherEra() throws Exception {
+        new OldCluster().grant(20).writeTo(old(), 0);
+        recovered(old(), "future", "8000000000000000");
+        long first = recovered(folder.resolve("future"), "first", "Time");
+        Run run = Run.of("volume", "recover", folder.resolve("future"), "--into", fresh(), "--yes", "--era",
+                "2");
         assertThat(run.status()).as(run.err()).isZero();
-        assertThat(OldCluster.nextToken(OldCluster.start(second), cluster.session()))
-                .isGreaterThan(OldCluster.nextToken(first, cluster.session()) + 900_000_000);
+        assertThat(OldCluster.start(fresh()).revision()).isGreaterThanOrEqualTo(first + Command.NewEra.LEAP);
     }
 
     @Test
-    void aBackupHasGreaterTokensThanAnEarlierRecoveryOfAVolumeWithoutASnapshot() throws Exception {
-        OldCluster cluster = new OldCluster().grant(20);
+    void theJobsOfAllNamespacesAreRewrittenAlsoInAFullState() throws Exception {
+        String overdue = "synod-job 1\n@hourly\tUTC\t3600\t1\tweb\t3600\t7200";
+        OldCluster cluster = new OldCluster().grant(1).put("shop/_synod-job/other", "no record");
+        for (int i = 0; i < 600; i++) {
+            cluster.put((i % 2 == 0 ? "billing" : "shop") + "/_synod-job/report-" + i, overdue);
+        }
         Path backup = folder.resolve("backup");
-        cluster.backUpTo(backup);
-        cluster.writeTo(old(), 0);
-        assertThat(Run.of("volume", "recover", old(), "--into", fresh(), "--yes").status()).isZero();
-        StateMachine first = OldCluster.start(fresh());
-        Path second = folder.resolve("second");
-        Run run = Run.of("volume", "restore", backup, "--into", second, "--yes", "--address", "here:1",
-                "--era", "2");
+        cluster.fill().backUpTo(backup);
+        long began = Instant.now().getEpochSecond();
+
+        Run run = Run.of("volume", "restore", backup, "--into", fresh(), "--yes", "--address", "here:1");
+
         assertThat(run.status()).as(run.err()).isZero();
-        assertThat(OldCluster.nextToken(OldCluster.start(second), cluster.session()))
-                .isGreaterThan(OldCluster.nextToken(first, cluster.session()) + 900_000_000);
+        assertThat(run.out()).contains("billing/report-0, ", "and 580 more");
+        StateMachine state = OldCluster.start(fresh());
+        assertThat(state.compactedRevision()).isEqualTo(state.revision());
+        assertThat(state.firstValues(KeyRange.ALL, key -> key.contains("/report-"), 1_000, 8_192))
+                .map(value -> JobRecord.parse(new String(value.value().array(), UTF_8))).hasSize(600)
+                .allMatch(record -> record != null && record.mark() >= began
+                        && record.state(began) == JobRecord.State.MISSED);
     }
 
     /** Each cluster comes from the first one, or from the one before it, within much less than one leap. */
     @Test
-    void clustersThatStartFromTheClockHaveGreaterTokensThanAllEarlierOnes() throws Exception {
+    void eachClusterHasGreaterTokensThanAllEarlierOnes() throws Exception {
         OldCluster cluster = new OldCluster().grant(20);
         cluster.writeTo(old(), 0);
         Path backup = folder.resolve("backup");
@@ -348,8 +354,12 @@ final class VolumeCommandTest {
         long last = cluster.tokens().getLast();
         int step = 0;
         for (List<Object> command : List.<List<Object>>of(
-                List.of("restore", backup, "--first-revision=Time"),
+                List.of("restore", backup),
                 List.of("recover", folder.resolve("new-0")),
+                List.of("restore", backup),
+                List.of("recover", old()),
+                List.of("restore", backup, "--first-revision=5"),
+                List.of("restore", backup, "--era=2"),
                 List.of("recover", old(), "--first-revision=Time"))) {
             Path into = folder.resolve("new-" + step++);
             Run run = Run.of(Stream.of(List.of("volume"), command,
@@ -367,11 +377,9 @@ final class VolumeCommandTest {
     }
 
     @Test
-    void neitherALowNumberNorAClockThatIsBehindLowersTheRevision() throws Exception {
-        OldCluster cluster = new OldCluster().grant(20);
-        cluster.writeTo(old(), 10);
+    void aClockThatIsBehindDoesNotLowerTheRevision() throws Exception {
+        new OldCluster().grant(20).writeTo(old(), 10);
         long future = 8_000_000_000_000_000L;
-        assertThat(recovered(old(), "low", "5")).isEqualTo(cluster.state().revision() + Command.NewEra.LEAP);
         assertThat(recovered(old(), "future", String.valueOf(future))).isEqualTo(future);
         assertThat(recovered(folder.resolve("future"), "behind", "Time"))
                 .isEqualTo(future + Command.NewEra.LEAP);

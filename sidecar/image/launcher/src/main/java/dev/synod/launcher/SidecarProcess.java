@@ -279,7 +279,7 @@ public final class SidecarProcess implements AutoCloseable {
                 .toList();
         // A benchmark also runs other builds, which may support another level.
         int level = Math.clamp(members.getFirst().status().getLevelSupported(), Level.FIRST, Level.KNOWN);
-        InitialState state = new InitialState(level, InitialState.LOCAL.revision());
+        InitialState state = new InitialState(level, InitialState.FROM_ONE.revision());
         for (SidecarProcess member : members) {
             Await.until("a volume to be formatted; see " + member.log(),
                     () -> member.isDone(admin -> admin.format(cluster, member.id, voters, state)));

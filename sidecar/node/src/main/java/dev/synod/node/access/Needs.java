@@ -3,6 +3,7 @@ package dev.synod.node.access;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PruneJobsRequest;
+import dev.synod.job.RestoredJobs;
 import dev.synod.state.GroupNames;
 import dev.synod.state.Limits;
 import dev.synod.state.SessionKey;
@@ -45,7 +46,10 @@ public final class Needs {
     /** The call needs the verb for one name. */
     public void name(Verb verb, String namespace, String name) {
         String stored = namespace.isEmpty() ? DEFAULT : namespace;
-        ask(verb, rights.allow(verb, stored, name), stored, name, "");
+        // The jobs of all teams depend on this key.
+        boolean isNote = name.equals(RestoredJobs.NOTE_KEY) && stored.equals(RestoredJobs.NOTE_NAMESPACE);
+        ask(verb, isNote ? verb == Verb.READ || rights.allowsAll(verb) : rights.allow(verb, stored, name),
+                stored, name, "");
     }
 
     /** The call needs the verb for every key of a range. A range that is not set is the whole namespace. */

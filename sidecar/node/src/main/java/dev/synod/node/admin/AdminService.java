@@ -210,6 +210,15 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     private static @Nullable InitialState initialState(FormatRequest request) throws StatusException {
         if (!request.hasInitialState()) {
+            if (request.getVotersCount() > 0) {
+                // A member cannot choose it, because all initial voters must have the same.
+                InitialState now = InitialState.ofClock(System.currentTimeMillis());
+                throw AdminErrors.invalid("""
+                        initial_state is not set, so the cluster could repeat the fencing tokens of an \
+                        earlier one; give all initial voters the same level and the same time in \
+                        microseconds as revision, such as level %s and revision %s"""
+                        .formatted(now.level(), now.revision()));
+            }
             return null;
         }
         if (request.getVotersCount() == 0) {

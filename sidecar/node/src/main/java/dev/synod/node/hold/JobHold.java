@@ -21,9 +21,12 @@ import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.job.Report;
+import dev.synod.job.RestoredJobs;
 import dev.synod.job.Run;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -117,8 +120,20 @@ final class JobHold extends Hold implements JobOwner {
 
     @Override
     public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
-        var get = GetValueRequest.newBuilder().setNamespace(stream.session().namespace())
-                .setKey(JobRecord.KEY_PREFIX + name());
+        List<Runnable> calls = new ArrayList<>(2);
+        calls.add(get(stream.session().namespace(), JobRecord.KEY_PREFIX + name(), value -> {
+            if (value.revision() != 0 || waitNanos() == Claim.UNLIMITED) {
+                answered.accept(value);
+            } else {
+                calls.add(get(RestoredJobs.NOTE_NAMESPACE, RestoredJobs.NOTE_KEY,
+                        note -> answered.accept(new Value(note.text(), 0)), failed));
+            }
+        }, failed));
+        return () -> calls.forEach(Runnable::run);
+    }
+
+    private Runnable get(String namespace, String key, Consumer<Value> answered, Consumer<CallError> failed) {
+        var get = GetValueRequest.newBuilder().setNamespace(namespace).setKey(key);
         return call(ValueServiceGrpc.getGetValueMethod(), get.build(), false, found -> {
             compareClocks(found.getMemberMillis());
             answered.accept(

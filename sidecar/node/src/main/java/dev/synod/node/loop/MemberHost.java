@@ -262,7 +262,7 @@ public final class MemberHost {
 
     private static InitialContent content(UUID cluster, InitialState state) {
         StateSnapshot snapshot = state.snapshot(new StateMachine(cluster, StoreRegistry.ALL));
-        return InitialContent.ofState(SnapshotFormat.ofLevel(state.level()), snapshot.index(),
+        return new InitialContent(SnapshotFormat.ofLevel(state.level()), snapshot.index(),
                 snapshot.chunks(), snapshot.lengthBytes());
     }
 

@@ -20,7 +20,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A member in the JVM of a test, which can be started again on its volume and ports. The test kit offers such
@@ -108,25 +107,20 @@ public final class LoopbackMember implements AutoCloseable {
         LoopbackMember member = new LoopbackMember(wanted, halt, Resolver.SYSTEM);
         Configuration initial =
                 Configuration.initial(List.of(member.id), List.of(member.address(Setting.LISTEN_PEERS)));
-        createCluster(UUID.randomUUID(), initial, List.of(member), Duration.ofSeconds(60));
+        createCluster(UUID.randomUUID(), initial, InitialState.ofClock(System.currentTimeMillis()),
+                List.of(member), Duration.ofSeconds(60));
         return member;
-    }
-
-    /** Creates a cluster without an initial state, as earlier releases do. */
-    public static void createCluster(UUID cluster, Configuration initial, List<LoopbackMember> members,
-            Duration within) {
-        createCluster(cluster, initial, null, members, within);
     }
 
     /**
      * Creates a cluster of started members with empty volumes.
      *
      * @param initial the voters of the cluster, of which some may never start
-     * @param state the state with which the cluster starts; null for none
+     * @param state the state with which the cluster starts
      * @param within the time for each member
      * @throws IllegalStateException if a volume cannot be formatted
      */
-    public static void createCluster(UUID cluster, Configuration initial, @Nullable InitialState state,
+    public static void createCluster(UUID cluster, Configuration initial, InitialState state,
             List<LoopbackMember> members, Duration within) {
         for (LoopbackMember member : members) {
             Formatted outcome = member.node.format(cluster, member.id, initial, state);

@@ -3,6 +3,7 @@ package dev.synod.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.job.RestoredJobs;
 import dev.synod.node.access.Rules.WrongRuleException;
 import dev.synod.node.core.StartException;
 import dev.synod.spec.AccessRule;
@@ -41,6 +42,18 @@ final class RulesTest {
         assertThat(app.allow(Verb.HOLD, "default", "config/level")).isFalse();
         assertThat(app.allow(Verb.HOLD, "default", "jobs/nightly")).isTrue();
         assertThat(app.allowsAll(Verb.READ)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"billing/, READ, true", "default/, WRITE, false", "*, WRITE, true"})
+    void everybodyMayReadTheNoteOfARestoreButNoTeamMayChangeIt(String names, Verb verb, boolean isAllowed)
+            throws Exception {
+        var needs = new Needs();
+        needs.begin(rights(APP, "container:app  read,write  " + names));
+
+        needs.name(verb, RestoredJobs.NOTE_NAMESPACE, RestoredJobs.NOTE_KEY);
+
+        assertThat(needs.denied()).isEqualTo(isAllowed ? null : verb);
     }
 
     @Test

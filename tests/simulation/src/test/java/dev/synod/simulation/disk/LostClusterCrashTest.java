@@ -2,13 +2,13 @@ package dev.synod.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Recovered;
 import dev.synod.paxos.Seal;
 import dev.synod.storage.BackupFile;
 import dev.synod.storage.DiskFullException;
+import dev.synod.storage.InitialContent;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
 import dev.synod.storage.SnapshotFormat;
@@ -18,7 +18,6 @@ import dev.synod.storage.VolumeState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,11 +29,10 @@ final class LostClusterCrashTest {
     private static final UUID CLUSTER = new UUID(7, 1);
     private static final UUID MEMBER = new UUID(7, 2);
     private static final long INDEX = 100;
-    private static final List<Bytes> COMMANDS =
-            List.of(Bytes.of(new byte[3_000]), Bytes.of(new byte[3_000]), Bytes.of(new byte[10]));
+    private static final int STATE_BYTES = 20_000;
 
     private static LostCluster lostCluster() throws IOException, NotRecoverableException {
-        byte[] state = new byte[20_000];
+        byte[] state = new byte[STATE_BYTES];
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         BackupFile backup = new BackupFile(out);
         byte[] header = BackupFile.header(MemberHistory.CLUSTER, INDEX, state.length, Configuration.NONE,
@@ -48,7 +46,7 @@ final class LostClusterCrashTest {
     private static void begin(SimDisk disk) throws IOException, NotRecoverableException {
         LostCluster lost = lostCluster();
         lost.begin(disk, LIMITS, CLUSTER, MEMBER, "here:1",
-                lost.followedBy(COMMANDS, SnapshotFormat.CRC_32C));
+                new InitialContent(SnapshotFormat.CRC_32C, INDEX, lost.state(), STATE_BYTES));
     }
 
     private static void assertWhole(SimDisk disk, long crashPoint) throws DiskFullException {
@@ -56,7 +54,7 @@ final class LostClusterCrashTest {
         Recovered recovered = volume.recover(1);
         assertThat(recovered.fault()).as("after a crash before operation %d", crashPoint).isNull();
         assertThat(recovered.base()).isEqualTo(INDEX);
-        assertThat(recovered.decided()).isEqualTo(INDEX + COMMANDS.size());
+        assertThat(recovered.decided()).isEqualTo(INDEX);
         assertThat(recovered.activated()).isTrue();
     }
 

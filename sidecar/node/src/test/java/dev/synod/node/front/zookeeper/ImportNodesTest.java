@@ -8,6 +8,7 @@ import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.admin.v1.FormatRequest;
 import dev.synod.admin.v1.ImportNodesRequest;
 import dev.synod.admin.v1.InitialMember;
+import dev.synod.admin.v1.InitialState;
 import dev.synod.node.Node;
 import dev.synod.node.testing.LoopbackMember;
 import dev.synod.state.tree.TreeLevel;
@@ -24,8 +25,9 @@ final class ImportNodesTest {
     @Test
     void aClusterThatHasNoTreeYetImportsNoNodes(@TempDir Path folder) throws Exception {
         FormatRequest.Builder format = FormatRequest.newBuilder().setClusterId(new UUID(0, 9).toString())
-                .setMemberId(new UUID(0, 1).toString());
-        for (int i = 1; i <= 3; i++) { // the other two never start, so no level is decided
+                .setMemberId(new UUID(0, 1).toString())
+                .setInitialState(InitialState.newBuilder().setLevel(1).setRevision(1));
+        for (int i = 1; i <= 3; i++) { // the other two never start, so the level is not raised
             format.addVoters(InitialMember.newBuilder().setMemberId(new UUID(0, i).toString())
                     .setAddress("member-" + i + ".invalid:7401"));
         }
