@@ -76,9 +76,11 @@ class Case:
             if self.pair.frees:
                 await self._await_free(token)
                 return
-            await self._await_signal()
+            is_signalled = await self._await_signal()
             await asyncio.sleep(3 * TTL)  # the length of the work
             require(await self._token() == token, "the lock was freed while its work ran")
+            if is_signalled:
+                await until("the report of stuck work", lambda: self._is_stuck(token))
         finally:
             await self._release()
         await self._await_free(token)
@@ -86,7 +88,8 @@ class Case:
     async def _start(self) -> None:
         raise NotImplementedError
 
-    async def _await_signal(self) -> None:
+    async def _await_signal(self) -> bool:
+        """Returns False at once if this work gets no signal."""
         raise NotImplementedError
 
     async def _release(self) -> None:
@@ -113,6 +116,10 @@ class Case:
             holders = (await self._call("LockService/GetLock", name=name))["lock"]["holders"]
         return next((holder["fencingToken"] for holder in holders if holder), None)
 
+    async def _is_stuck(self, token: str) -> bool:
+        reports = (await self._call("OverviewService/ListStuckWork"))["stuckWork"]
+        return any(report["fencingToken"] == token for report in reports)
+
     async def _await_free(self, token: str) -> None:
         async def is_free() -> bool:
             return await self._token() != token
@@ -134,8 +141,8 @@ class HttpCase(Case):
     async def _start(self) -> None:
         await until("the request", lambda: asyncio.to_thread(self._started.is_set))
 
-    async def _await_signal(self) -> None:
-        """Such a job has none."""
+    async def _await_signal(self) -> bool:
+        return False
 
     async def _release(self) -> None:
         self._released.set()
@@ -172,11 +179,11 @@ class ClientCase(Case):
             await self._call("LockService/BreakLock", name=f"{self.name}-other")
         await super()._end()
 
-    async def _await_signal(self) -> None:
-        # The Java client attaches its session again, so its locks and leaderships simply continue.
-        continues = self._driver.language == "java" and self.pair.kind not in ("job", "shard")
-        if not (continues and self.pair.ending in AGENTS):
-            await self._work.wait("signal", "lost", despite_failure=True)
+    async def _await_signal(self) -> bool:
+        if self._driver.language == "java" and self.pair.kind not in ("job", "shard") and self.pair.ending in AGENTS:
+            return False  # the client attaches its session again, so its locks and leaderships simply continue
+        await self._work.wait("signal", "lost", despite_failure=True)
+        return True
 
     async def _release(self) -> None:
         if self._work:

@@ -52,7 +52,7 @@ class Case:
                 if command.line.startswith(LASTING):
                     command.tell("end")
                     await answer(command)
-            await self._driver.finish(self._client, "close", "done")
+            await self._driver.finish(self._client, "force-close", "done")  # a case need not release its locks
             self._proxy.cut()
         await until("all locks to be free", lambda: self._cluster.is_free(self._namespace))
 
@@ -105,7 +105,7 @@ class Case:
         await self.follow(["until get the-receiver 0 => 1@$a"])
 
     async def _use_proxy(self) -> None:
-        await self._driver.finish(self._client, "close", "done")
+        await self._driver.finish(self._client, "force-close", "done")
         await self._proxy.open()
         await self._connect(self._proxy)
 

@@ -74,7 +74,11 @@ export class Candidate {
    */
   async waitUntilElected(options) {
     const hold = await this.#awaitLeadership(readOptions("waitUntilElected", options, arguments[1]));
-    checkHeld(claimOf(hold));
+    const claim = claimOf(hold);
+    checkHeld(claim);
+    // The program may rely on this hold until its signal, without any further check.
+    if (!claim.isAwaited) hold.signal.addEventListener("abort", () => (claim.checkedAt = performance.now()));
+    claim.isAwaited = true;
     return hold;
   }
 

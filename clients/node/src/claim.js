@@ -53,6 +53,8 @@ export class Claim {
   isPlain = false;
   /** When code outside its callbacks last learned that it was held. */
   checkedAt = -Infinity;
+  /** Whether `waitUntilElected` has returned it. */
+  isAwaited = false;
   /** When work that has had its signal is reported next. */
   stuckAt = Infinity;
   isStuck = false;

@@ -99,6 +99,7 @@ class Campaign:
     def confirm_election(self) -> Hold:
         """Returns the latest leadership that a waiter has got."""
         hold = self._elected
+        hold._claim.awaited = True
         hold._claim.confirm()
         return hold
 

@@ -61,6 +61,7 @@ class Claim:
         # Of such a leadership: how long the program may rely on a check outside a block, and until when it does.
         self.reliance_seconds = 0.0
         self.relied_until = -math.inf
+        self.awaited = False  # the program has waited for it, and may rely on it until its signal
         # Set by the session, which resets the first two when it has to ask again:
         self.id = self.token = 0
         self.session_key = 0  # secret
@@ -142,6 +143,8 @@ class Claim:
         if not self._ends:
             if error and self.granted and not isinstance(error, LockLost):
                 error = LockLost(f"{self.title} was lost, so stop the work that depends on it. {error}", error.reason)
+            if self.awaited:
+                self.relied_until = now() + self.reliance_seconds
             self._ends.append((error, now()))
             self.changes.notify()
 
