@@ -1,18 +1,18 @@
 # A Job that works under a lock: of several such Jobs, only one works at a time. This uses the cluster in minimal.yaml.
 # The agent is a native sidecar, so the Job is complete when the application has ended.
 #
-#   kubectl wait --for=condition=Complete job/migrate
-#   kubectl logs job/migrate -c app
+#   kubectl wait --for=condition=Complete job/publish
+#   kubectl logs job/publish -c app
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: migrate
+  name: publish
 spec:
   backoffLimit: 3
   template:
     metadata:
       labels:
-        app: migrate
+        app: publish
         synod.dev/agent-of: minimal
     spec:
       restartPolicy: OnFailure
@@ -95,7 +95,7 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
-          command: [synodctl, lock, run, migrations, --]
+          command: [synodctl, lock, run, site, --]
           args: [synodctl, kv, put, schema/version, "7"]
           envFrom:
             - configMapRef:

@@ -1,10 +1,10 @@
 # Two pods that write a value under a lock, one after the other. This uses the cluster in cluster.yaml.
 #
-#   kubectl wait --for=condition=Complete job/migrate --timeout=5m
-#   kubectl exec shared-0 -c synod -- synodctl kv get migrated
+#   kubectl wait --for=condition=Complete job/publish --timeout=5m
+#   kubectl exec shared-0 -c synod -- synodctl kv get published
 apiVersion: batch/v1
 kind: Job
-metadata: {name: migrate}
+metadata: {name: publish}
 spec:
   parallelism: 2
   completions: 2
@@ -16,5 +16,5 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT
-          command: [synodctl, lock, run, schema, --, synodctl, kv, put, migrated, "yes"]
+          command: [synodctl, lock, run, site, --, synodctl, kv, put, published, "yes"]
           resources: {requests: {cpu: 100m}}

@@ -41,8 +41,8 @@ public final class ReadmeManifests {
         return manifest(2);
     }
 
-    /** The Job {@code migrate}, which writes the key {@code migrated} under a lock. */
-    public String migrate() {
+    /** The Job {@code publish}, which writes the key {@code published} under a lock. */
+    public String publish() {
         return manifest(3);
     }
 
@@ -55,6 +55,6 @@ public final class ReadmeManifests {
         return manifests.get(index).replace("registry.example.com/server:1.0", NGINX)
                 .replace("containers:", Nginx.VOLUMES + "\n      containers:")
                 .replace("registry.example.com/tools:1.0", Stage.sidecarImage())
-                .replace("./migrate.sh", "synodctl, kv, put, migrated, \"yes\"");
+                .replace("./publish.sh", "synodctl, kv, put, published, \"yes\"");
     }
 }

@@ -149,10 +149,10 @@ final class CopiesAndDeletionsScenario extends InstalledScenario {
         assertThat(ofBinding).hasSize(2);
         for (JsonNode object : ofBinding) {
             kubectl(TEAM, "delete " + name(object));
-            apply(TEAM, readme.migrate()); // the operator hurries only if a pod needs the object
+            apply(TEAM, readme.publish()); // the operator hurries only if a pod needs the object
             awaitReturn(TEAM, object);
-            kubectl(TEAM, "wait --for=condition=Complete job/migrate --timeout=5m");
-            kubectl(TEAM, "delete job/migrate");
+            kubectl(TEAM, "wait --for=condition=Complete job/publish --timeout=5m");
+            kubectl(TEAM, "delete job/publish");
         }
 
         assertThat(shared().status().clusterId()).isEqualTo(identity);

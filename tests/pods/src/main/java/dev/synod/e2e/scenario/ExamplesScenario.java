@@ -106,7 +106,7 @@ final class ExamplesScenario extends Scenario {
         examples().awaitReady("minimal");
 
         examples().apply("agent-job.yaml");
-        examples().awaitComplete("migrate");
+        examples().awaitComplete("publish");
         examples().apply("agent-deployment.yaml");
         examples().awaitAvailable("worker");
         examples().apply("agent-cronjob.yaml");

@@ -60,10 +60,10 @@ final class ReadmeScenario extends InstalledScenario {
 
     @Test
     void bothPodsOfTheJobGetTheLock() {
-        apply(readme.migrate());
-        type(KUBECTL + "wait --for=condition=Complete job/migrate --timeout=5m");
+        apply(readme.publish());
+        type(KUBECTL + "wait --for=condition=Complete job/publish --timeout=5m");
 
-        assertThat(type(KUBECTL + "exec shared-0 -c synod -- synodctl kv get migrated")).contains("yes");
+        assertThat(type(KUBECTL + "exec shared-0 -c synod -- synodctl kv get published")).contains("yes");
     }
 
     @Test

@@ -251,10 +251,10 @@ final class RoutineScenario extends InstalledScenario {
         change("sidecar: {logFormat: json}");
         type("kubectl rollout restart deployment/shop deployment/web");
         await("new pods", () -> Collections.disjoint(old, uids(OPERATOR, MEMBER, AGENT)));
-        apply(manifests.get(3).replace("{name: migrate}", "{name: migrate, labels: {step: lock}}")
+        apply(manifests.get(3).replace("{name: publish}", "{name: publish, labels: {step: lock}}")
                 .replace("registry.example.com/tools:1.0", Stage.sidecarImage())
-                .replace("./migrate.sh", "synodctl, kv, put, migrated, \"yes\""));
-        type("kubectl wait --for=condition=Complete job/migrate --timeout=3m");
+                .replace("./publish.sh", "synodctl, kv, put, published, \"yes\""));
+        type("kubectl wait --for=condition=Complete job/publish --timeout=3m");
     }
 
     @Test

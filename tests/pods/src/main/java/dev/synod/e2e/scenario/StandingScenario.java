@@ -66,9 +66,9 @@ final class StandingScenario extends InstalledScenario {
     private String allHaveWorkers() {
         type("kubectl synod job trigger report --wait -n " + PLATFORM);
         awaitSuccess(KUBECTL + "get --raw /api/v1/namespaces/platform/services/web:80/proxy/");
-        type(KUBECTL + "delete job migrate --ignore-not-found");
-        apply(readme.migrate());
-        type(KUBECTL + "wait --for=condition=Complete job/migrate --timeout=5m");
+        type(KUBECTL + "delete job publish --ignore-not-found");
+        apply(readme.publish());
+        type(KUBECTL + "wait --for=condition=Complete job/publish --timeout=5m");
         awaitSuccess(SHOW + " | grep -E '^state +(ok|1 replica takes fewer shards)$'");
         return type("kubectl synod job show report -n " + PLATFORM);
     }
