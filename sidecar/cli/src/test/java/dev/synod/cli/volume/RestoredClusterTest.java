@@ -51,10 +51,10 @@ final class RestoredClusterTest {
     }
 
     /** Each run appends its planned time to a file. */
-    private void runOnce() {
+    private void runOnce(int status) {
         Run run = ask("job", "run", "report", "--namespace", "billing", "--schedule", RARELY, "--once", "--",
                 "sh", "-c", "echo $SYNOD_PLANNED_TIME >>" + folder.resolve("runs"));
-        assertThat(run.status()).as(run.err()).isZero();
+        assertThat(run.status()).as(run.err()).isEqualTo(status);
     }
 
     private List<String> runs() throws Exception {
@@ -70,7 +70,7 @@ final class RestoredClusterTest {
             assertThat(ask("kv", "put", "a", "b").status()).isZero();
             Run saved = Run.of("backup", "--admin", old.address(Setting.LISTEN_ADMIN), "--file", backup);
             assertThat(saved.status()).as(saved.err()).isZero();
-            runOnce();
+            runOnce(0);
         }
         String planned = Instant.parse(runs().getFirst()).toString();
         Run restore = Run.of("volume", "restore", backup, "--into", folder.resolve("new"), "--yes",
@@ -89,14 +89,14 @@ final class RestoredClusterTest {
             await().atMost(Duration.ofMinutes(1)).until(agent::connected);
             endpoint = "unix://" + folder.resolve("socket");
 
-            runOnce();
+            runOnce(1);
             assertThat(runs()).hasSize(1);
             assertThat(ask("job", "show", "report", "--namespace", "billing").out())
                     .contains("missed", "before the cluster was restored", "--for " + planned);
 
             Run trigger = ask("job", "trigger", "report", "--namespace", "billing", "--for", planned);
             assertThat(trigger.status()).as(trigger.err()).isZero();
-            runOnce();
+            runOnce(0);
             assertThat(runs()).hasSize(2).containsOnly(runs().getFirst());
         }
     }

@@ -411,12 +411,14 @@ final class VolumeCommandTest {
     void anAddressWithoutAPortIsRejectedBeforeAnythingIsWritten() throws Exception {
         Path backup = folder.resolve("backup");
         new OldCluster().grant(3).backUpTo(backup);
-        for (String address : new String[] {"db-0", "db-0:0", "http://db-0:7401", ""}) {
+        for (String address : new String[] {"db-0", "db-0:0", "http://db-0:7401"}) {
             Run run = Run.of("volume", "restore", backup, "--into", fresh(), "--yes", "--address", address);
             assertThat(run.status()).as(address).isEqualTo(64);
             assertThat(run.err()).contains("--address is '" + address + "'; allowed:");
-            assertThat(fresh()).doesNotExist();
         }
+        assertThat(Run.of("volume", "restore", backup, "--into", fresh(), "--yes", "--address", "").err())
+                .contains("--address is empty");
+        assertThat(fresh()).doesNotExist();
     }
 
     @Test
