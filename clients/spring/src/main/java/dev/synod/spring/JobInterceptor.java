@@ -1,5 +1,6 @@
 package dev.synod.spring;
 
+import dev.synod.client.Coordination;
 import dev.synod.shedlock.JobRun;
 import java.time.Instant;
 import java.util.Map;
@@ -47,7 +48,7 @@ final class JobInterceptor implements MethodInterceptor {
         BiPredicate<JobRun, Instant> starts = Ticks.isTick(job) ? ticksOf(job)::claim : (run, asked) -> true;
         if (job.isReactive() && job.isLockedBySynod(beans)) {
             return new ReactiveJob(shedLock, (ProxyMethodInvocation) invocation, starts,
-                    beans.getBean(LockedWork.class)).result();
+                    beans.getBean(Coordination.class)).result();
         }
         Optional<JobRun> outer = JobRun.current();
         Instant asked = ClockProvider.now();

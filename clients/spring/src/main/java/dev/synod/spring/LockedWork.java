@@ -56,10 +56,6 @@ final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClo
         };
     }
 
-    boolean isClosing() {
-        return closer != null;
-    }
-
     /** The closing thread itself may still run a job, for example in a destroy method. */
     boolean isClosedByAnotherThread() {
         return closer != null && closer != Thread.currentThread();

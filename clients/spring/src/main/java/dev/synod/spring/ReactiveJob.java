@@ -1,7 +1,9 @@
 package dev.synod.spring;
 
+import dev.synod.client.Coordination;
 import dev.synod.client.LockHandle;
 import dev.synod.client.LockLostException;
+import dev.synod.client.Session;
 import dev.synod.shedlock.JobRun;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,16 +49,16 @@ final class ReactiveJob {
     private final MethodInterceptor shedLock;
     private final ProxyMethodInvocation invocation;
     private final BiPredicate<JobRun, Instant> starts;
-    private final LockedWork lockedWork;
+    private final Coordination client;
     private final ReactiveAdapter adapter;
 
     /** @param starts whether a run starts that has asked for its lock at the given time */
     ReactiveJob(MethodInterceptor shedLock, ProxyMethodInvocation invocation,
-            BiPredicate<JobRun, Instant> starts, LockedWork lockedWork) {
+            BiPredicate<JobRun, Instant> starts, Coordination client) {
         this.shedLock = shedLock;
         this.invocation = invocation;
         this.starts = starts;
-        this.lockedWork = lockedWork;
+        this.client = client;
         Class<?> type = new MethodParameter(invocation.getMethod(), -1).getParameterType();
         if (KotlinDetector.isSuspendingFunction(invocation.getMethod())) {
             type = type.getName().equals("kotlinx.coroutines.flow.Flow") ? Flux.class : Mono.class;
@@ -136,8 +138,10 @@ final class ReactiveJob {
 
     /** A handle signals only once, so a loss after another signal must be polled for. */
     private Mono<LockLostException> whenGone(LockHandle lock) {
+        Session session = client.session();
         return Mono.create(sink -> lock.onLost(sink::success)).thenMany(Flux.interval(Duration.ZERO, POLL))
-                .flatMap(poll -> Mono.justOrEmpty(lossOf(lock))).filter(this::isGone).next();
+                .flatMap(poll -> Mono.justOrEmpty(lossOf(lock))).filter(lost -> isGone(lost, session))
+                .next();
     }
 
     private static Optional<LockLostException> lossOf(LockHandle lock) {
@@ -149,10 +153,11 @@ final class ReactiveJob {
         }
     }
 
-    private boolean isGone(LockLostException lost) {
+    private boolean isGone(LockLostException lost, Session session) {
         return switch (lost.loss().kind()) {
             case RELEASED -> false;
-            case SESSION_CLOSED -> !lockedWork.isClosing(); // otherwise somebody has used force
+            // A closed client keeps its session and the lock. A session that was closed by force is replaced.
+            case SESSION_CLOSED -> client.session() != session;
             default -> true;
         };
     }

@@ -136,6 +136,18 @@ final class JobsTest {
     }
 
     @Test
+    void theExpiryOfItsSessionCancelsAReactiveJob(TestCluster cluster) {
+        var result = jobs.mono(() -> begin(Mono.fromFuture(work))).toFuture();
+        assertThat(started).succeedsWithin(PATIENCE);
+
+        cluster.expireSession(application.getBean(Coordination.class).session());
+
+        assertThat(result).failsWithin(PATIENCE).withThrowableThat()
+                .withCauseInstanceOf(LockLostException.class);
+        await().atMost(PATIENCE).until(work::isCancelled);
+    }
+
+    @Test
     void aReactiveJobSeesTheContextOfItsSubscriber() {
         Mono<String> job = jobs.mono(() -> Mono.deferContextual(context -> Mono.just(context.get("user"))));
 
