@@ -230,8 +230,9 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
                 end(why);
                 return;
             }
-            if (why.status() != Status.Code.UNAVAILABLE) {
-                endGuarantee(); // the sidecar may have closed the session
+            if (why.status() != Status.Code.UNAVAILABLE
+                    && why.reason() != ErrorReason.ERROR_REASON_UNSPECIFIED) {
+                endGuarantee(); // unlike a broken connection, a refusal may have closed the session
             }
             // The error may concern one hold. The next stream shows whether it lasts.
             end(new CoordinationException(Status.Code.UNAVAILABLE, why.reason(),

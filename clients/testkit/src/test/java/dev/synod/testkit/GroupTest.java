@@ -179,7 +179,7 @@ final class GroupTest {
     }
 
     @Test
-    void aTaskThatIgnoresAllSignalsDelaysALeaveOnlyForAWhile() throws Exception {
+    void aTaskThatIgnoresAllSignalsKeepsItsShardAfterTheLeave() throws Exception {
         var stuck = new CompletableFuture<Shard>();
         var finish = new CompletableFuture<Void>();
         Replica first = orders(connect(builder("a").ttl(Duration.ofSeconds(3))), 1).start(shard -> {
@@ -192,8 +192,10 @@ final class GroupTest {
         first.close();
 
         assertThat(shard.isHeld()).isFalse();
-        until(() -> shardsOf("b").size() == 1);
+        assertThat(shard.stoppingFor()).isPositive();
+        assertThat(shardsOf("b")).isEmpty();
         finish.complete(null);
+        until(() -> shardsOf("b").size() == 1);
     }
 
     @Test

@@ -5,10 +5,13 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.client.Coordination;
 import dev.synod.client.LockHandle;
+import dev.synod.client.Loss;
 import dev.synod.client.Run;
 import dev.synod.client.TokenState;
 import dev.synod.client.Value;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -38,10 +41,12 @@ final class LiveWorkTest {
     @Test
     void aRunKeepsItsLockAfterARestartOfItsSidecarUntilItEnds(TestCluster cluster) throws Exception {
         Run run = cluster.connect(0).job("report", "@every 2s").awaitRun();
+        var signal = new CompletableFuture<Loss>();
+        run.onLost(signal::complete);
 
         cluster.member(0).kill();
-        await().atMost(PATIENCE).until(() -> !run.isHeld());
-        assertThat(run.stoppingFor()).isPositive();
+        Loss loss = signal.get(1, TimeUnit.MINUTES);
+        assertThat(run.stoppingFor()).as("the time to stop after %s", loss).isPositive();
         cluster.member(0).restart();
 
         var last = new AtomicReference<>(run.stoppingFor());
