@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The clients of one cluster. A client that is only closed would keep the locks that a test has forgotten. */
+/** The clients of one cluster. Without force, they would keep the locks that a test has forgotten. */
 final class TestClients {
     /** A client whose member is down gets no answer, and continues to close in the background. */
     private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(5);
