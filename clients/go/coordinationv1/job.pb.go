@@ -39,7 +39,8 @@ const (
 	JobOutcome_JOB_OUTCOME_LOST JobOutcome = 4
 	// The run has not ended. In Drop, it means LOST.
 	JobOutcome_JOB_OUTCOME_RUNNING JobOutcome = 5
-	// No client could start these planned times before they were too old. In Drop, it means LOST.
+	// No client could start these planned times before they were too old, or they may have run before a restore.
+	// In Drop, it means LOST.
 	JobOutcome_JOB_OUTCOME_MISSED JobOutcome = 6
 	// Somebody has stopped the run, or cancelled the trigger. In Drop, it means LOST.
 	JobOutcome_JOB_OUTCOME_STOPPED JobOutcome = 7
@@ -319,7 +320,8 @@ type Job struct {
 	Trigger *JobTrigger `protobuf:"bytes,7,opt,name=trigger,proto3" json:"trigger,omitempty"`
 	// When the newest run is repeated, unless another one starts first; unset if it is not repeated.
 	Repeat *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=repeat,proto3" json:"repeat,omitempty"`
-	// For people: why a run that is due has not started, or that the current one is over its time limit. May be empty.
+	// For people: why a run that is due has not started, that the current one is over its time limit, or that a
+	// time may have run before a restore. May be empty.
 	Problem       string `protobuf:"bytes,9,opt,name=problem,proto3" json:"problem,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
