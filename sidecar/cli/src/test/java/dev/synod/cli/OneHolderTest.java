@@ -78,7 +78,9 @@ final class OneHolderTest {
 
             holder.destroyForcibly();
 
-            assertThat(next.lock("killed").acquire(PATIENCE).isHeld()).isTrue();
+            try (LockHandle granted = next.lock("killed").acquire(PATIENCE)) {
+                assertThat(granted.isHeld()).isTrue();
+            }
         } finally {
             holder.destroyForcibly(); // closes the input of cat, too
         }
@@ -98,6 +100,8 @@ final class OneHolderTest {
             proxy.close();
 
             assertThat(overlaps.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isFalse();
+            first.forceClose();
+            next.forceClose();
         } finally {
             proxy.close();
         }

@@ -199,6 +199,34 @@ final class JobCommandsTest {
     }
 
     @Test
+    void onceWaitsForTheLockIfItsTimeIsDue() throws Exception {
+        Path end = folder.resolve("busy.end");
+        Future<Run> holder = threads.submit(() -> Run.of("lock", "run", "busy", "--endpoint", socket("agent"),
+                "--", "sh", "-c", "until [ -e %s ]; do sleep 0.1; done".formatted(end)));
+        await().atMost(PATIENCE).until(() -> ask("lock show busy").status() == 0);
+        Future<Run> due = onceUntil("waits for the lock", "busy", "--attempts 1", "exit 8");
+
+        Files.createFile(end);
+
+        assertThat(holder.get().status()).isZero();
+        assertThat(due.get().status()).as(due.get().err()).isEqualTo(8);
+    }
+
+    @Test
+    void onceReportsAMissedTime() {
+        String since2020 = "synod-job 1\n0 0 29 2 *\tUTC\t10\t1\tweb\t1577836800\t1582934400"
+                + "\t0\t0\t0\t\t0\t0\t0\t";
+        assertThat(Run.of("kv", "put", "_synod-job/missed", since2020, "--endpoint", socket("agent"))
+                .status()).isZero();
+
+        Run run = run(
+                line(socket("agent"), "missed", "0 0 29 2 *", "--once --zone UTC --catch-up 10s", "true"));
+
+        assertThat(run.status()).as(run.err()).isEqualTo(1);
+        assertThat(run.err()).contains("has not succeeded", "missed: missed");
+    }
+
+    @Test
     void onceSucceedsWithoutARunWhileTheJobIsPaused() {
         List<String> line = line(socket("agent"), "paused", OFTEN, "--once --catch-up 1h", "true");
         assertThat(run(line).status()).isZero();
