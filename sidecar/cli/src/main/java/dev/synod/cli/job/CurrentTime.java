@@ -44,13 +44,13 @@ final class CurrentTime {
      */
     boolean awaitSuccess() throws InterruptedException {
         try (SidecarConnection sidecar = options.open()) {
-            Job job = read(sidecar);
-            if (planned.isEmpty() && isDue(job) && !job.hasPaused()) {
+            if (planned.isEmpty() && waitsForLock(sidecar)) {
                 say("a run of the job %s is due, and waits for the lock of the job".formatted(name));
                 Thread.sleep(POLL_MILLIS);
                 return false;
             }
-            if (planned.isEmpty() && !isDue(job)) {
+            Job job = read(sidecar);
+            if (planned.isEmpty() && !(isDue(job) && job.hasPaused())) {
                 planned = latest(job);
             }
             if (planned.isEmpty()) {
@@ -66,6 +66,12 @@ final class CurrentTime {
             }
             return judge(job);
         }
+    }
+
+    /** A new job gets its record only under the lock. */
+    private boolean waitsForLock(SidecarConnection sidecar) {
+        return JobShow.find(sidecar, options.namespace(), name).map(page -> page.getJobs(0))
+                .map(job -> isDue(job) && !job.hasPaused()).orElse(true);
     }
 
     private Job read(SidecarConnection sidecar) {

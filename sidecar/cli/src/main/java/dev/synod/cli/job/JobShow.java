@@ -12,6 +12,7 @@ import dev.synod.coordination.v1.ListJobsRequest;
 import dev.synod.coordination.v1.ListJobsResponse;
 import dev.synod.coordination.v1.StuckWork;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,13 +60,15 @@ final class JobShow implements Callable<Integer> {
 
     /** Returns a page with exactly this job. */
     static ListJobsResponse read(SidecarConnection sidecar, String namespace, String name) {
+        return find(sidecar, namespace, name).orElseThrow(() -> new CommandException(ExitStatus.NO,
+                "there is no job %s in the namespace %s; see synodctl job list".formatted(name, namespace)));
+    }
+
+    /** The same, but empty if the job does not exist. */
+    static Optional<ListJobsResponse> find(SidecarConnection sidecar, String namespace, String name) {
         ListJobsResponse response = sidecar.jobs().listJobs(
                 ListJobsRequest.newBuilder().setNamespace(namespace).setPrefix(name).setPageSize(1).build());
-        if (response.getJobsCount() == 0 || !response.getJobs(0).getSpec().getName().equals(name)) {
-            throw new CommandException(ExitStatus.NO,
-                    "there is no job %s in the namespace %s; see synodctl job list".formatted(name,
-                            namespace));
-        }
-        return response;
+        return Optional.of(response)
+                .filter(page -> page.getJobsCount() > 0 && page.getJobs(0).getSpec().getName().equals(name));
     }
 }
