@@ -138,6 +138,8 @@ class Case:
                 return outcome(await answer(started, "granted")) if verb == "start" else await self._awaited_lock()
             case "then", (name,):
                 return outcome(await answer(self._commands[name], "granted"))
+            case "release", (name,):
+                await self._driver.finish(self._commands[name], "release", "released")
             case "end", (name,):
                 self._commands[name].tell("end")
                 return outcome(await answer(self._commands[name]))

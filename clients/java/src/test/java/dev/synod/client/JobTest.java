@@ -333,7 +333,7 @@ final class JobTest {
         Future<Run> waiting = inThread(job::awaitRun);
         grant(hold(), 1);
         Run run = waiting.get(1, MINUTES);
-        sidecar.resumeRefusal = ScriptedHolds.EXPIRED;
+        sidecar.resumeRefusal = ScriptedHolds.expired();
 
         sidecar.cut();
 

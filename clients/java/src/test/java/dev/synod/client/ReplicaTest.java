@@ -257,7 +257,7 @@ final class ReplicaTest {
 
     @Test
     void aTaskHasNoTimeToStopAfterTheEndOfItsSession() throws Exception {
-        sidecar.resumeRefusal = ScriptedHolds.EXPIRED;
+        sidecar.resumeRefusal = ScriptedHolds.expired();
 
         assertThat(timeToStopAfter(sidecar::expire)).isZero();
     }

@@ -35,8 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class ScriptedHolds implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
     static final Duration TTL = Duration.ofHours(1);
-    static final RuntimeException EXPIRED =
-            ScriptedSidecar.error(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED", false, 0);
 
     final BlockingQueue<HoldRequest> requests = new LinkedBlockingQueue<>();
     final AtomicInteger pings = new AtomicInteger();
@@ -123,8 +121,12 @@ final class ScriptedHolds implements AutoCloseable {
 
     /** Ends the stream as a sidecar that has closed its session. */
     synchronized void expire() {
-        Objects.requireNonNull(stream).onError(EXPIRED);
+        Objects.requireNonNull(stream).onError(expired());
         stream = null;
+    }
+
+    static RuntimeException expired() {
+        return ScriptedSidecar.error(Status.Code.FAILED_PRECONDITION, "SESSION_EXPIRED", false, 0);
     }
 
     @Override

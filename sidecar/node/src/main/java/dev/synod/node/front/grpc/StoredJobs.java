@@ -24,7 +24,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the records of jobs from the state of a member at one time, on the event loop. */
@@ -50,7 +49,7 @@ final class StoredJobs {
 
         /** The command that frees the lock of the current run, if somebody has forced that run to stop. */
         Optional<Command> forcedRelease() {
-            return Stream.ofNullable(record).flatMap(it -> it.runs().stream())
+            return (record == null ? List.<Run>of() : record.runs()).stream()
                     .filter(run -> run.outcome() == Run.Outcome.RUNNING
                             && run.details().stop() == Run.Stop.FORCED)
                     .findFirst()
