@@ -107,7 +107,7 @@ final class SynodLockProviderTest {
     @Test
     void aLossInterruptsAJobButNotTheNextWorkOfItsThread() {
         Runnable work = () -> {
-            var unused = CompletableFuture.runAsync(() -> b.lock("shedlock/job").breakLock("test"));
+            var _ = CompletableFuture.runAsync(() -> b.lock("shedlock/job").breakLock("test"));
             awaitInterrupt();
         };
 

@@ -14,6 +14,7 @@ final class TestClients {
 
     private final Set<Coordination> all = ConcurrentHashMap.newKeySet();
     /** The clients of the test that runs on this thread. Other tests may run at the same time. */
+    @SuppressWarnings("ThreadLocalUsage") // each cluster has its own clients, and endTest removes the value
     private final ThreadLocal<@Nullable Set<Coordination>> ofTest = new ThreadLocal<>();
 
     Coordination.Builder builder() {

@@ -46,6 +46,7 @@ public record Run(int status, String out, String err) {
     }
 
     /** The same with further environment variables. */
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // Children starts its commands under that lock
     public static Process inOwnProcess(List<String> line, Map<String, String> variables) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",

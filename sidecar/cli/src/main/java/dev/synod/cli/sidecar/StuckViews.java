@@ -25,10 +25,6 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param options the options with which it reaches the cluster, each after a space
  */
 public record StuckViews(String program, String options) {
-    private static final String LINE = """
-            %s %s/%s is stuck since %s: its work on %s was told to stop, but still runs. End that process, \
-            or force it with: %s""";
-
     /** For a command of synodctl. The commands that it shows reach the same sidecar. */
     public static StuckViews of(CommandSpec running) {
         var options = new StringBuilder();
@@ -71,7 +67,10 @@ public record StuckViews(String program, String options) {
 
     /** One line, which ends with the command. */
     public String line(StuckWork work) {
-        return Printable.line(LINE.formatted(subject(work), work.getNamespace(), work.getName(), since(work),
+        return Printable.line("""
+                %s %s/%s is stuck since %s: its work on %s was told to stop, but still runs. End that \
+                process, or force it with: %s""".formatted(subject(work), work.getNamespace(), work.getName(),
+                since(work),
                 Claims.text(work.getClaimant()), command(work)));
     }
 
