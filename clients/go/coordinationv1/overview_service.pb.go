@@ -398,7 +398,9 @@ func (x *ListStuckWorkRequest) GetPrefix() string {
 type ListStuckWorkResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Sorted by token. A namespace has at most 1,024 reports.
-	StuckWork     []*StuckWork `protobuf:"bytes,1,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
+	StuckWork []*StuckWork `protobuf:"bytes,1,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
+	// The revision at which the state was read.
+	Revision      int64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -438,6 +440,13 @@ func (x *ListStuckWorkResponse) GetStuckWork() []*StuckWork {
 		return x.StuckWork
 	}
 	return nil
+}
+
+func (x *ListStuckWorkResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
 }
 
 // Work that was told to stop, but still runs, and so keeps its hold.
@@ -1023,10 +1032,11 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\rfencing_token\x18\a \x01(\x03R\ffencingToken\"L\n" +
 	"\x14ListStuckWorkRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
-	"\x06prefix\x18\x02 \x01(\tR\x06prefix\"X\n" +
+	"\x06prefix\x18\x02 \x01(\tR\x06prefix\"t\n" +
 	"\x15ListStuckWorkResponse\x12?\n" +
 	"\n" +
-	"stuck_work\x18\x01 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\"\x94\x03\n" +
+	"stuck_work\x18\x01 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\x94\x03\n" +
 	"\tStuckWork\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x129\n" +
 	"\x04kind\x18\x02 \x01(\x0e2%.synod.coordination.v1.StuckWork.KindR\x04kind\x12\x12\n" +

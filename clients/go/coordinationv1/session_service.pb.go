@@ -981,7 +981,9 @@ func (x *TrimSessionRequest) GetKeys() bool {
 type TrimSessionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Whether more is left to release, so that the call must be repeated.
-	More          bool `protobuf:"varint,1,opt,name=more,proto3" json:"more,omitempty"`
+	More bool `protobuf:"varint,1,opt,name=more,proto3" json:"more,omitempty"`
+	// The newest revision that the member has applied.
+	Revision      int64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1021,6 +1023,13 @@ func (x *TrimSessionResponse) GetMore() bool {
 		return x.More
 	}
 	return false
+}
+
+func (x *TrimSessionResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
 }
 
 // A report about work that does not stop.
@@ -1089,7 +1098,9 @@ func (x *ReportStuckWorkRequest) GetFences() []*Fence {
 
 // The result of ReportStuckWork.
 type ReportStuckWorkResponse struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The newest revision that the member has applied.
+	Revision      int64 `protobuf:"varint,1,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1122,6 +1133,13 @@ func (x *ReportStuckWorkResponse) ProtoReflect() protoreflect.Message {
 // Deprecated: Use ReportStuckWorkResponse.ProtoReflect.Descriptor instead.
 func (*ReportStuckWorkResponse) Descriptor() ([]byte, []int) {
 	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *ReportStuckWorkResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
 }
 
 // Attaches to the session. This is the first message, and is sent only once.
@@ -1726,15 +1744,17 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"session_id\x18\x02 \x01(\x03R\tsessionId\x12\x1f\n" +
 	"\vkept_tokens\x18\x03 \x03(\x03R\n" +
 	"keptTokens\x12\x12\n" +
-	"\x04keys\x18\x04 \x01(\bR\x04keys\")\n" +
+	"\x04keys\x18\x04 \x01(\bR\x04keys\"E\n" +
 	"\x13TrimSessionResponse\x12\x12\n" +
-	"\x04more\x18\x01 \x01(\bR\x04more\"\x8b\x01\n" +
+	"\x04more\x18\x01 \x01(\bR\x04more\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\x8b\x01\n" +
 	"\x16ReportStuckWorkRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x02 \x01(\x03R\tsessionId\x124\n" +
-	"\x06fences\x18\x03 \x03(\v2\x1c.synod.coordination.v1.FenceR\x06fences\"\x19\n" +
-	"\x17ReportStuckWorkResponse2\xf9\x05\n" +
+	"\x06fences\x18\x03 \x03(\v2\x1c.synod.coordination.v1.FenceR\x06fences\"5\n" +
+	"\x17ReportStuckWorkResponse\x12\x1a\n" +
+	"\brevision\x18\x01 \x01(\x03R\brevision2\xf9\x05\n" +
 	"\x0eSessionService\x12j\n" +
 	"\rCreateSession\x12+.synod.coordination.v1.CreateSessionRequest\x1a,.synod.coordination.v1.CreateSessionResponse\x12n\n" +
 	"\rAttachSession\x12+.synod.coordination.v1.AttachSessionRequest\x1a,.synod.coordination.v1.AttachSessionResponse(\x010\x01\x12a\n" +

@@ -36,8 +36,8 @@ final class MemberPod {
     private static final String HTTP_ENDPOINT = "SYNOD_HTTP_ENDPOINT";
     private static final String FINISH_SECONDS = "SYNOD_FINISH_SECONDS";
     private static final long FINISH_SECONDS_MAX = 86_400;
-    /** After a run, the application needs 5 s to end, and then the sidecar needs its 10 s. */
-    private static final long REST_SECONDS = 15;
+    /** After its run, a pod needs time to end its application and to store the outcome. */
+    private static final long REST_SECONDS = 5;
     static final int READABLE_BY_GROUP = 0440;
     private static final int READABLE_BY_ALL = 0444;
 

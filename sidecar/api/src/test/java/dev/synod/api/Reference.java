@@ -89,7 +89,7 @@ final class Reference {
                     List.of(FileDescriptorProto.MESSAGE_TYPE_FIELD_NUMBER, i));
         }
         for (int i = 0; i < file.getEnumTypeCount(); i++) {
-            enumeration(file.getEnumType(i), comments,
+            enumeration("", file.getEnumType(i), comments,
                     List.of(FileDescriptorProto.ENUM_TYPE_FIELD_NUMBER, i));
         }
     }
@@ -136,11 +136,15 @@ final class Reference {
             message(message.getNestedType(i), name + ".", comments,
                     append(path, DescriptorProto.NESTED_TYPE_FIELD_NUMBER, i));
         }
+        for (int i = 0; i < message.getEnumTypeCount(); i++) {
+            enumeration(name + ".", message.getEnumType(i), comments,
+                    append(path, DescriptorProto.ENUM_TYPE_FIELD_NUMBER, i));
+        }
     }
 
-    private void enumeration(EnumDescriptorProto type, Map<List<Integer>, String> comments,
+    private void enumeration(String outer, EnumDescriptorProto type, Map<List<Integer>, String> comments,
             List<Integer> path) {
-        line("### " + type.getName());
+        line("### " + outer + type.getName());
         line(comment(comments, path));
         page.append("| Value | Number | Meaning |\n|---|---|---|\n");
         for (int i = 0; i < type.getValueCount(); i++) {

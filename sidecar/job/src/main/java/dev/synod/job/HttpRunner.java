@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  *   with the reason. It asks again when a check has passed, and when the record lacks a recent refusal, so
  *   that the job is not pruned. A leader also asks when the record has the refusal of another pod.
  *   <li>Most handlers continue after a disconnect, so closing would only hide that the work continues. It
- *   keeps the connection and the lock until the answer, a forced stop, or the end of the agent. If the lock
- *   is lost before that, it refuses all runs, and looks for a forced stop in the record.
+ *   keeps the connection and the lock until the answer or a forced stop, even if the agent stops. If the
+ *   lock is lost before that, it refuses all runs, and looks for a forced stop in the record.
  *   <li>When it can no longer keep the lock, it closes its half of the connection, unless the job has
  *   {@code signal=none}. If the server then closes the other half without an answer, the work may continue,
  *   so the request still counts as open.
@@ -35,6 +35,8 @@ public final class HttpRunner {
     private static final long MARGIN_NANOS = TTL_NANOS / 20;
     /** How often a pod that refuses looks whether the record still shows that. */
     private static final long LOOK_NANOS = JobRecord.REFRESH_SECONDS * SECOND_NANOS;
+    /** How often a run that continues after its signal is reported. */
+    private static final long REPORT_NANOS = 60 * SECOND_NANOS;
 
     private enum Phase {
         IDLE,
@@ -62,6 +64,7 @@ public final class HttpRunner {
     private Runnable closeRequest = () -> {};
     /** Whether the server was told that this request loses its lock. */
     private boolean isSignalled;
+    private long stuckAtNanos;
     private boolean isReading;
     private Report interruption = Report.of(Outcome.LOST);
     /** Why this pod takes no run; empty if its last check has passed. */
@@ -106,6 +109,10 @@ public final class HttpRunner {
                     close("somebody has given it up");
                 }
             });
+        }
+        if (phase == Phase.RUNNING && isSignalled && host.nowNanos() - stuckAtNanos >= 0) {
+            stuckAtNanos = host.nowNanos() + REPORT_NANOS;
+            host.reportStuck(token);
         }
         advance();
         long leftNanos = leftNanos();
@@ -185,8 +192,7 @@ public final class HttpRunner {
     private void advanceRunning() {
         // Without a signal, closing would only let the next run start beside work that continues.
         boolean hasSignal = job.settings().hasSignal();
-        boolean mustStop = host.stage() == Stage.ENDING || host.stage() == Stage.OUT_OF_TIME && hasSignal;
-        if (mustStop) {
+        if (hasSignal && (host.stage() == Stage.OUT_OF_TIME || host.stage() == Stage.ENDING)) {
             interrupt("this pod stops", true);
         } else if (hasSignal && leftNanos() <= 0) {
             interrupt("its session was not renewed in time", false); // another pod may soon get the lock
@@ -331,6 +337,7 @@ public final class HttpRunner {
     private void signalLoss(String why) {
         if (job.signalsLoss() && !isSignalled) {
             isSignalled = true;
+            stuckAtNanos = host.nowNanos() + TTL_NANOS;
             interruption = new Report(Outcome.LOST, why, false);
             host.warn("the run of the job %s is told to stop: %s".formatted(job.name(), why));
             host.signal();

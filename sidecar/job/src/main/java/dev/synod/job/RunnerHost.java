@@ -69,6 +69,9 @@ public interface RunnerHost {
     /** Returns whether the last answer has said that the work is complete, although it had its signal. */
     boolean isMarkedFinished();
 
+    /** Reports to the cluster that the run with this token does not stop. That may fail unnoticed. */
+    void reportStuck(long token);
+
     /** Logs a warning. */
     void warn(String message);
 }

@@ -42,6 +42,7 @@ final class HttpRunnerTest {
         private boolean isRetired;
         private boolean isSignalled;
         private boolean isMarkedFinished;
+        private int stuckReports;
         private int grants;
         private int endings;
 
@@ -157,6 +158,11 @@ final class HttpRunnerTest {
         @Override
         public boolean isMarkedFinished() {
             return isMarkedFinished;
+        }
+
+        @Override
+        public void reportStuck(long token) {
+            stuckReports++;
         }
 
         @Override
@@ -353,6 +359,7 @@ final class HttpRunnerTest {
         pod.pass(5 * 60);
         assertThat(job.starts).hasSize(1);
         assertThat(job.record().state(job.now)).isEqualTo(State.OVERDUE);
+        assertThat(pod.stuckReports).isEqualTo(5);
 
         job.control(Control.FORCE_STOP);
         job.breakLock();
@@ -388,8 +395,8 @@ final class HttpRunnerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"close, FINISHING, 1", "close, OUT_OF_TIME, 0", "loss, OUT_OF_TIME, 1", "loss, ENDING, 0"})
-    void aStoppingPodClosesItsRequestOnlyWhenThatHelpsOrItsAgentEnds(String signal, Stage stage, int open)
+    @CsvSource({"close, FINISHING, 1", "close, OUT_OF_TIME, 0", "loss, OUT_OF_TIME, 1", "loss, ENDING, 1"})
+    void aStoppingPodClosesItsRequestOnlyIfItsHandlerThenStops(String signal, Stage stage, int open)
             throws InvalidJobException {
         Pod pod = running("signal=" + signal);
 

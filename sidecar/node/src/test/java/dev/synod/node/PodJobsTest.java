@@ -155,6 +155,15 @@ final class PodJobsTest {
     }
 
     @Test
+    void workThatIsOnlyAcceptedHasNotSucceeded() throws Exception {
+        start("");
+
+        nextRun().answer("HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
+
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError()).contains("only when it is done");
+    }
+
+    @Test
     void aStopClosesTheConnectionOfAJobThatAsksForIt() throws Exception {
         start("signal=close");
         Request run = nextRun();

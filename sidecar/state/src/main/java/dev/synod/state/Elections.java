@@ -2,12 +2,12 @@ package dev.synod.state;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * All elections with their leaders and candidates. When a leader leaves, the next one is elected by the same
@@ -116,14 +116,15 @@ final class Elections {
     }
 
     /** The commands that end all candidacies of a session, except the leaderships with the kept tokens. */
-    Stream<Command> trimming(long session, Set<Long> keptTokens) {
-        return claims.of(session).stream().mapMulti((claim, commands) -> {
+    List<Command> trimming(long session, Set<Long> keptTokens) {
+        List<Command> commands = new ArrayList<>();
+        for (SessionIndex.Belonging claim : claims.of(session)) {
             long token = tokenOf(claim.name(), new Claimant(session, claim.owner()));
             if (token == 0 || !keptTokens.contains(token)) {
-                commands.accept(
-                        new Command.Resign(Request.unremembered(session), claim.name(), claim.owner()));
+                commands.add(new Command.Resign(Request.unremembered(session), claim.name(), claim.owner()));
             }
-        });
+        }
+        return commands;
     }
 
     /**

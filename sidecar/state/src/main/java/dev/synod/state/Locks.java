@@ -1,12 +1,12 @@
 package dev.synod.state;
 
 import dev.synod.bytes.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * All locks with their holders and queues. A command that frees a lock also grants it to the next claimant.
@@ -153,16 +153,18 @@ final class Locks {
     }
 
     /** The commands that end all claims of a session, except the grants with the kept tokens. */
-    Stream<Command> trimming(long session, Set<Long> keptTokens) {
+    List<Command> trimming(long session, Set<Long> keptTokens) {
         Request request = Request.unremembered(session);
-        return claims.of(session).stream().mapMulti((claim, commands) -> {
+        List<Command> commands = new ArrayList<>();
+        for (SessionIndex.Belonging claim : claims.of(session)) {
             long token = tokenOf(claim.name(), new Claimant(session, claim.owner()));
             if (token == 0) {
-                commands.accept(new Command.CancelLock(request, claim.name(), claim.owner()));
+                commands.add(new Command.CancelLock(request, claim.name(), claim.owner()));
             } else if (!keptTokens.contains(token)) {
-                commands.accept(new Command.ReleaseLock(request, claim.name(), claim.owner(), token));
+                commands.add(new Command.ReleaseLock(request, claim.name(), claim.owner(), token));
             }
-        });
+        }
+        return commands;
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.synod.state;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -70,7 +69,7 @@ final class SessionIndex {
     }
 
     /** The claims of a session, ascending. */
-    Collection<Belonging> of(long session) {
+    Iterable<Belonging> of(long session) {
         return all.subSet(new Belonging(session, "", ""), new Belonging(session + 1, "", ""));
     }
 }

@@ -13,7 +13,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -403,9 +402,9 @@ public final class StateMachine {
      */
     public List<Command> trimming(long session, Set<Long> keptTokens, boolean withKeys, int limit) {
         List<Command> commands = new ArrayList<>(values.trimming(session, withKeys ? limit : 0));
-        Stream.concat(locks.trimming(session, keptTokens), elections.trimming(session, keptTokens))
-                .limit(limit - commands.size()).forEach(commands::add);
-        return commands;
+        commands.addAll(locks.trimming(session, keptTokens));
+        commands.addAll(elections.trimming(session, keptTokens));
+        return List.copyOf(commands.subList(0, Math.min(limit, commands.size())));
     }
 
     /** The position of a candidate in the queue of an election, from 1; 0 if it does not wait. */

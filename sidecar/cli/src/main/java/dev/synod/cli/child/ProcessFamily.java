@@ -22,10 +22,15 @@ import java.util.stream.Stream;
  * run.
  *
  * <p>A <i>stray</i> is a process without a mark that this process has adopted. Its origin is unknown, so it
- * belongs to each command that has started before it. Thread-safe.
+ * belongs to each command that has started before it, unless it may be the orphan of another program.
+ * Thread-safe.
  */
 public final class ProcessFamily implements AutoCloseable {
     private static final Duration INTERRUPTED_MAX = Duration.ofSeconds(5);
+
+    /** The first process of a container, or one that has inherited children, also adopts their orphans. */
+    private static final boolean ADOPTS_STRANGERS =
+            ProcessHandle.current().pid() == 1 || ProcessHandle.current().children().findAny().isPresent();
 
     private static final SharedSearch<Map<Long, List<ProcessHandle>>> BY_MARK =
             new SharedSearch<>(ProcessFamily::byMark);
@@ -241,7 +246,9 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     private static List<ProcessHandle> strays() {
-        return Children.adopted().stream().filter(each -> Mark.of(each).isEmpty()).toList();
+        return ADOPTS_STRANGERS
+                ? List.of()
+                : Children.adopted().stream().filter(each -> Mark.of(each).isEmpty()).toList();
     }
 
     private static Map<Long, List<ProcessHandle>> byMark() {

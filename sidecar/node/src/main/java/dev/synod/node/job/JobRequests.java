@@ -35,6 +35,8 @@ import org.slf4j.event.Level;
 final class JobRequests {
     private static final Logger LOG = LoggerFactory.getLogger(JobRequests.class);
     private static final int CHECK_SECONDS = 5;
+    /** This status says that the work is not complete. */
+    private static final int ACCEPTED = 202;
     private static final Pattern MARKUP =
             Pattern.compile("(?is)<(style|script)\\b.*?(</\\1>|\\z)|<[^<>]*>|&nbsp;");
 
@@ -108,7 +110,7 @@ final class JobRequests {
         if (!result.failure().isEmpty()) {
             return result.wasSent() ? Run.Outcome.LOST : Run.Outcome.NOT_STARTED;
         }
-        boolean hasSucceeded = result.status() < 300;
+        boolean hasSucceeded = result.status() < 300 && result.status() != ACCEPTED;
         LOG.atLevel(hasSucceeded ? Level.INFO : Level.WARN)
                 .log("the run of the job {} has ended with the status {}", job.name(), result.status());
         return hasSucceeded ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED;
@@ -125,7 +127,9 @@ final class JobRequests {
             return result.failure();
         }
         String text = hidden(result.body()).strip();
-        if (!result.location().isEmpty()) {
+        if (result.status() == ACCEPTED) {
+            text = "the work continues without its lock; answer only when it is done";
+        } else if (!result.location().isEmpty()) {
             text = "a redirect to " + hidden(result.location());
         } else if (text.startsWith("<") || text.startsWith("{")) { // their first line says nothing
             text = MARKUP.matcher(text).replaceAll(" ").replaceAll("\\s+", " ").strip();

@@ -1,11 +1,14 @@
 package dev.synod.node.job;
 
 import com.google.protobuf.util.Durations;
+import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.JobSpec;
+import dev.synod.coordination.v1.ReportStuckWorkRequest;
+import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.job.HttpJob;
 import dev.synod.job.HttpRunner;
@@ -243,6 +246,16 @@ final class JobRunner implements RunnerHost {
     @Override
     public boolean isMarkedFinished() {
         return Objects.requireNonNull(request).header("Synod-Finished").equalsIgnoreCase("true");
+    }
+
+    @Override
+    public void reportStuck(long token) {
+        var report = ReportStuckWorkRequest.newBuilder().setNamespace(open.getNamespace())
+                .setSessionId(Objects.requireNonNull(session).session());
+        report.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName(job.name())
+                .setFencingToken(token);
+        client.unary(SessionServiceGrpc.getReportStuckWorkMethod(), reported -> {}, error -> {})
+                .start(report.build());
     }
 
     @Override

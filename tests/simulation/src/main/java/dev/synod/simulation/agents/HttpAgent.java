@@ -206,6 +206,11 @@ final class HttpAgent implements RunnerHost, SessionOwner {
     }
 
     @Override
+    public void reportStuck(long token) {
+        // the simulated person looks only at the record of the job
+    }
+
+    @Override
     public boolean isMarkedFinished() {
         return false;
     }

@@ -85,7 +85,7 @@ final class HttpOracle {
         }
 
         void close() {
-            if (isConnected && (job.settings().hasSignal() || agent.stage() == RunnerHost.Stage.ENDING)) {
+            if (isConnected && job.settings().hasSignal()) {
                 expected = Outcome.LOST;
             }
             isConnected = false;

@@ -172,7 +172,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
         });
     }
 
-    /** Its client keeps the lock while the work runs. The record comes first, so the run counts as stopped. */
+    /** A client keeps the lock while its work runs. The record comes first, so the run is stopped. */
     private CompletableFuture<?> breakForcedRun(RequestFields fields, String key) {
         return calls.read(fields, Consistency.linearizable(), state -> {
             var jobs = new StoredJobs(state);

@@ -70,7 +70,7 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
                             .filter(work -> names.contains(namespace.stored(work.getName()))
                                     || names.contains(namespace.stored(work.getLock())))
                             .toList())
-                    .build());
+                    .setRevision(state.revision()).build());
         });
     }
 

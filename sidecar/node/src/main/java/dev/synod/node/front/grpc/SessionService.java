@@ -212,7 +212,8 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private CompletableFuture<TrimSessionResponse> trim(List<Command> commands) {
         List<CompletableFuture<Boolean>> done = commands.stream().map(calls::submitUnlessRefused).toList();
         return CompletableFuture.allOf(done.toArray(CompletableFuture<?>[]::new))
-                .thenApply(_ -> TrimSessionResponse.newBuilder()
+                .thenCompose(_ -> calls.revision())
+                .thenApply(revision -> TrimSessionResponse.newBuilder().setRevision(revision)
                         .setMore(done.stream().anyMatch(CompletableFuture::join)).build());
     }
 

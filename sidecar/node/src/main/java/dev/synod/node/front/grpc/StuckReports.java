@@ -47,9 +47,8 @@ final class StuckReports {
         Duration timeout = calls.timeout();
         return calls
                 .read(fields, Consistency.linearizable(), state -> writes(state, namespace, grants, session))
-                .thenCompose(commit -> commit.success().isEmpty()
-                        ? CompletableFuture.completedFuture(ReportStuckWorkResponse.getDefaultInstance())
-                        : store(commit, timeout));
+                .thenCompose(commit -> commit.success().isEmpty() ? calls.revision() : store(commit, timeout))
+                .thenApply(revision -> ReportStuckWorkResponse.newBuilder().setRevision(revision).build());
     }
 
     /** The commit needs no fence, because the report of a grant that ends meanwhile does not count. */
@@ -71,8 +70,7 @@ final class StuckReports {
                         .toArray(Operation[]::new));
     }
 
-    private CompletableFuture<ReportStuckWorkResponse> store(Command.Commit commit, Duration timeout) {
-        return coordinator.submit(commit, timeout).thenApply(UnaryCalls::replied)
-                .thenApply(_ -> ReportStuckWorkResponse.getDefaultInstance());
+    private CompletableFuture<Long> store(Command.Commit commit, Duration timeout) {
+        return coordinator.submit(commit, timeout).thenApply(answer -> UnaryCalls.replied(answer).revision());
     }
 }
