@@ -13,6 +13,7 @@ from contest import Round
 from driver import Command, Driver
 
 TTL = 10
+RESTART_TTL = 20  # on a busy machine, an agent needs most of the default TTL to start
 NAMESPACE = "endings"
 HTTP_PORT = 7720
 # Their faults would reach the clients of other cases.
@@ -20,6 +21,7 @@ AGENTS = {
     ending: Sidecar(f"agent-{ending}", *(f"127.0.0.1:{port + i}" for i in range(len(LISTENERS))))
     for ending, port in (("reset", 7700), ("restart", 7710))
 }
+CALLS = ("block", "job")
 _numbers = itertools.count(1)
 
 
@@ -62,6 +64,7 @@ class Case:
     def __init__(self, cluster: Cluster, round_: Round, pair: Pair) -> None:
         self.pair, self.name = pair, f"work{next(_numbers)}"
         self._cluster, self._round = cluster, round_
+        self._ttl = RESTART_TTL if pair.ending == "restart" else TTL
         round_.join(self)
 
     async def run(self) -> None:
@@ -77,7 +80,7 @@ class Case:
                 await self._await_free(token)
                 return
             is_signalled = await self._await_signal()
-            await asyncio.sleep(3 * TTL)  # the length of the work
+            await asyncio.sleep(3 * self._ttl)  # the length of the work
             require(await self._token() == token, "the lock was freed while its work ran")
             if is_signalled:
                 await until("the report of stuck work", lambda: self._is_stuck(token))
@@ -157,8 +160,8 @@ class ClientCase(Case):
 
     async def _start(self) -> None:
         sidecar, kind, name = self._sidecar, self.pair.kind, self.name
-        token_file = self._cluster.token_file
-        self._client = self._driver.send("connect", sidecar.grpc, sidecar.http, NAMESPACE, TTL * 1000, token_file)
+        settings = NAMESPACE, self._ttl * 1000, self._cluster.token_file
+        self._client = self._driver.send("connect", sidecar.grpc, sidecar.http, *settings)
         await self._client.wait("done")
         verb, *words = {
             "handle": ["lock", name, -1],
@@ -182,6 +185,8 @@ class ClientCase(Case):
     async def _await_signal(self) -> bool:
         if self._driver.language == "java" and self.pair.kind not in ("job", "shard") and self.pair.ending in AGENTS:
             return False  # the client attaches its session again, so its locks and leaderships simply continue
+        if self._driver.language in ("python", "node") and self.pair.ending == "cancel" and self.pair.kind in CALLS:
+            return False  # the program cancels its own call there, which the client sees only when the block ends
         await self._work.wait("signal", "lost", despite_failure=True)
         return True
 

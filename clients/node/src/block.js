@@ -55,6 +55,11 @@ export async function runBlock(claim, hold, work, { failureEndsHold = true } = {
   try {
     const result = await enclosing.run([...enclosingBlocks(), block], work, hold);
     checkFinished(result);
+    if (Array.isArray(result) && result.some((each) => each instanceof Promise)) {
+      // As from items.map(async …). The lock stays until all have ended, and the first error counts.
+      await Promise.allSettled(result);
+      await Promise.all(result);
+    }
     const isHeld = claim.leftMs() > 0;
     // A run that returns after its signal may have left out a part of its work.
     if (isHeld || !claim.isJob || claim.finished) claim.outcome = "SUCCEEDED";

@@ -135,6 +135,14 @@ test("work that would run after the release is refused", async () => {
   assert.equal(await synod.withLock("a", { waitMs: 0 }, () => lastValueFrom(of(1))), 1);
 });
 
+test("a callback that returns an array of promises keeps its lock until all have ended", async () => {
+  const check = async () => assert.ok(await isTaken("a"));
+  const work = () => [Promise.reject(new RangeError()), check().then(check)];
+  let tasks;
+  await assert.rejects(synod.withLock("a", {}, () => (tasks = work())), RangeError);
+  await tasks[1];
+});
+
 test("a lost hold that is never released does not keep the process alive", async () => {
   const program = `import { Client } from "@synod/client";
     const hold = await new Client({ ttlMs: ${ttlMs} }).lock("a");

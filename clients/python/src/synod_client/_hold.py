@@ -154,6 +154,12 @@ class Hold(ProcessBound):
         self._claim.released |= self._source is not None
         await self._claim.changes.wait_async(self._drop())
 
+    def __bool__(self) -> bool:
+        """Raises before it is acquired, because `if synod.lock(name):` would run its work without the lock."""
+        if self._source is None:
+            raise InvalidArgument("This hold is not acquired yet. Use `with`, or acquire().", "ARGUMENT_INVALID")
+        return True
+
     def __enter__(self: Self) -> Self:
         return self._acquire(self._block(None))
 

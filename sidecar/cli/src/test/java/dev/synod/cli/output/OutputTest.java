@@ -35,7 +35,7 @@ final class OutputTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "--version", "completion bash", "lock --help", "kv"})
+    @ValueSource(strings = {"--help", "--version", "completion bash", "lock --help", "kv --help"})
     void aFailedWriteOfTextExitsWith74AndOneLine(String line) {
         Run run = Run.to(Run.failing("No space left on device"), (Object[]) line.split(" "));
         assertThat(run.status()).isEqualTo(74);
