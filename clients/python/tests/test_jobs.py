@@ -64,6 +64,21 @@ def test_work_that_would_run_after_its_call_is_refused(synod):
             synod.job("report", "@daily")(work)
 
 
+def test_a_forked_child_inherits_only_the_handler_of_sigterm_that_the_application_has_set(synod):
+    run("""
+import os, signal
+from synod_client import Client
+def child_has(handler):
+    if os.fork() == 0:
+        os._exit(signal.getsignal(signal.SIGTERM) != handler)
+    return os.wait()[1] == 0
+Client().run_due("report", "@daily", lambda run: None)
+assert child_has(signal.SIG_DFL) and signal.getsignal(signal.SIGTERM) != signal.SIG_DFL
+signal.signal(signal.SIGTERM, print)
+assert child_has(print)
+""")
+
+
 def test_a_child_that_is_forked_in_a_run_does_not_continue_the_job(synod):
     run("""
 import os

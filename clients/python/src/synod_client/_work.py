@@ -104,15 +104,24 @@ def handle_termination() -> None:
     """By default, SIGTERM ends the process at once. An application with its own handler calls close() or exits."""
     handler = signal.getsignal(signal.SIGTERM)
     _warn_of_server(str(getattr(handler, "__module__", "")).partition(".")[0])
-    if threading.current_thread() is not threading.main_thread() or handler != signal.SIG_DFL:
-        return
+    if threading.current_thread() is threading.main_thread() and handler == signal.SIG_DFL:
+        signal.signal(signal.SIGTERM, _terminate)
 
-    def finish() -> None:
-        end_all_work()
-        os._exit(128 + signal.SIGTERM)
 
-    def terminate(*_: object) -> None:
-        atexit.register(finish)  # the main thread may return from run() first, and would exit with status 0
-        start_thread("synod-exit", finish)
+def _terminate(*_: object) -> None:
+    atexit.register(_finish)  # the main thread may return from run() first, and would exit with status 0
+    start_thread("synod-exit", _finish)
 
-    signal.signal(signal.SIGTERM, terminate)
+
+def _finish() -> None:
+    end_all_work()
+    os._exit(128 + signal.SIGTERM)
+
+
+def _restore_termination() -> None:
+    """A forked child has no work of its parent, and a handler in Python cannot end it during a long call of C code."""
+    if signal.getsignal(signal.SIGTERM) is _terminate:
+        signal.signal(signal.SIGTERM, signal.SIG_DFL)
+
+
+os.register_at_fork(after_in_child=_restore_termination)
