@@ -128,7 +128,7 @@ func (s *session) mayBelongTo(k *Candidate, leader *pb.Leader) bool {
 // is [ErrNotLeader], and also wraps the error of the last campaign if that failed. To fence a write, use [WhileLeader].
 //
 // The client cannot know when work under this hold ends. So after its context has ended, the next leader waits for
-// [Hold.Release] or [Candidate.Close], or else for one [TTL].
+// [Hold.Release] or [Candidate.Close]. After a loss or a stop, but not after [Client.Close], it waits at most one [TTL].
 func (k *Candidate) Hold() (*Hold, error) { return k.current(expose) }
 
 func expose(h *Hold) bool { return h.noteCheck(true) }
@@ -152,8 +152,9 @@ func (k *Candidate) current(isHeld func(*Hold) bool) (*Hold, error) {
 // first waits until it knows who leads, so that a job at the start of the program is not skipped. The context
 // and the [Timeout] of the client limit that wait.
 //
-// The client cannot know when the work after this check ends. So unless [Candidate.Close] is called, the leadership
-// passes to another candidate no earlier than one [TTL] after the last nil. Run longer work with [Candidate.IfLeader].
+// The client cannot know when the work after this check ends, so call [Candidate.Close] then. Until that call, a
+// leadership with a nil within the last [TTL] outlasts [Client.Close]. After a loss or a stop, it passes to another
+// candidate one TTL after the last nil. Run longer work with [Candidate.IfLeader].
 func (k *Candidate) IsLeader(ctx context.Context) error {
 	_, err := k.decidedHold(ctx, func(h *Hold) bool { return h.noteCheck(false) })
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 )
 
 // Close ends all calls, deletes bound keys, and cancels the contexts of all holds. It then waits, for at most one
@@ -12,7 +13,8 @@ import (
 // that time.
 //
 // Close frees no hold whose work still runs. The client renews it in the background, until the work or the process
-// ends. [Candidate.IsLeader] says how long a leadership stays that was only checked; Close does not wait for that.
+// ends. A leadership on which the program relies outside a block stays until [Candidate.Close]; Close does not wait
+// for that.
 //
 // In the goroutine of a block, Close returns at once, and the rest happens in the background.
 func (c *Client) Close() error {
@@ -65,6 +67,11 @@ func (c *Client) shutDown() []*session {
 // shutDown drops all holds without work. The session is renewed until the others are dropped too. It needs the mutex.
 func (s *session) shutDown() {
 	s.closing = true
+	for _, h := range s.holds {
+		if h.ctx.Err() == nil && (h.exposed || time.Since(h.checked) < s.client.ttl) {
+			h.kept = true
+		}
+	}
 	s.signalAll(closed())
 	for _, h := range s.holds {
 		if h.ofCandidate {

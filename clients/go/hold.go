@@ -57,6 +57,7 @@ type Hold struct {
 	ofCandidate bool      // no release is expected
 	exposed     bool      // the program has this hold, whose context counts as a check until it ends
 	checked     time.Time // when the program was last told that it leads; zero after it has ended that work
+	kept        bool      // the program relied on it when the client was closed, so no timer drops it
 }
 
 func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hold {
@@ -161,7 +162,7 @@ func (h *Hold) forgetChecks() {
 	h.session.locked(func() {
 		h.session.check()
 		h.signal(ErrReleased)
-		h.checked = time.Time{}
+		h.checked, h.kept = time.Time{}, false
 	})
 }
 

@@ -19,7 +19,7 @@ const stuckInterval = time.Minute
 func (s *session) dropAfterWork(h *Hold) {
 	h.signal(ErrReleased)
 	h.unwanted = true
-	if len(h.blocks) > 0 {
+	if len(h.blocks) > 0 || h.kept {
 		s.expectEnd(h)
 	} else if left := s.client.ttl - time.Since(h.checked); !h.checked.IsZero() && left > 0 {
 		time.AfterFunc(left, func() { s.locked(func() { s.drop(h) }) })
@@ -43,7 +43,7 @@ func (h *Hold) reportStuck() {
 		if h.isKey {
 			s.drop(h) // a lost key excludes nobody, and must not look alive for ever
 		}
-		if isStuck = h.hasKnownWork(); isStuck && !isClosed(h.gone) {
+		if isStuck = h.hasKnownWork() || h.kept && h.mayHaveWork(); isStuck && !isClosed(h.gone) {
 			h.overdue.Reset(stuckInterval)
 		}
 	})
@@ -54,7 +54,7 @@ func (h *Hold) reportStuck() {
 		c.log().Warn("synod: work still runs after its hold has ended; let it return, or call Release", "name", h.name)
 		return
 	}
-	c.log().Warn("synod: work still runs one TTL after its signal, and keeps its hold; let it return, call Release, or use force",
+	c.log().Warn("synod: work still runs one TTL after its signal, and keeps its hold; let it return, call Release, close its candidate, or use force",
 		"name", h.name, "force", h.forceCommand())
 	s.reporting.Lock()
 	defer s.reporting.Unlock()
@@ -95,7 +95,7 @@ func (h *Hold) fences() (all []*pb.Fence) {
 // mayHaveWork reports whether work may run under a lock, a leadership, a run or a shard. It needs the mutex.
 func (h *Hold) mayHaveWork() bool { return h.handedOut && !h.isDropped() && !h.isKey && !h.isPlace }
 
-// hasKnownWork leaves out a leadership that the program has only checked, because no return or release will end that
+// hasKnownWork leaves out a leadership that the program has only checked, because Close does not wait for that
 // work. It needs the mutex.
 func (h *Hold) hasKnownWork() bool { return h.mayHaveWork() && (!h.ofCandidate || len(h.blocks) > 0) }
 

@@ -158,7 +158,7 @@ func TestAShardOutlastsTheLeaveOfItsReplicaUntilAForcedClose(t *testing.T) {
 	s.awaitDrop(id)
 }
 
-func TestACheckedLeadershipIsHandedOverOneTTLAfterTheLastCheck(t *testing.T) {
+func TestAStoppedLeadershipIsHandedOverOneTTLAfterTheLastCheck(t *testing.T) {
 	t.Parallel()
 	const ttl = 500 * time.Millisecond
 	// Each check returns a time before its last yes.
@@ -185,6 +185,58 @@ func TestACheckedLeadershipIsHandedOverOneTTLAfterTheLastCheck(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNoTimerEndsACheckedLeadershipAfterTheCloseOfItsClient(t *testing.T) {
+	t.Parallel()
+	// Each check returns what ends the leadership.
+	for name, check := range map[string]func(*script, *synod.Client, *synod.Candidate) func() error{
+		"IsLeader and Close": func(s *script, _ *synod.Client, k *synod.Candidate) func() error {
+			eventually(func() bool { return k.IsLeader(s.t.Context()) == nil })
+			return k.Close
+		},
+		"its hold and Release": func(s *script, _ *synod.Client, k *synod.Candidate) func() error {
+			h := must(k.WaitUntilElected(s.t.Context()))
+			s.dropsWithin(1, -1)
+			return h.Release
+		},
+		"its hold and ForceClose": func(s *script, c *synod.Client, k *synod.Candidate) func() error {
+			must(k.WaitUntilElected(s.t.Context()))
+			return c.ForceClose
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var log logLines
+			s, c := startScript(t, true, synod.TTL(time.Second), log.option())
+			k := c.Candidate("w")
+			id := s.grant(s.hold(), 0)
+			end := check(s, c, k)
+			is(t, c.Close(), nil)
+			log.await("synodctl election resign w")
+			equal(t, (<-s.stuck).Fences[0].FencingToken, id)
+			equal(t, s.dropsWithin(1, id), false)
+			ended := inGoroutine(end)
+			s.awaitDrop(id)
+			s.end(id, "DROPPED", "OK")
+			<-ended
+		})
+	}
+}
+
+func TestCloseWaitsOnlyForTheBlocksOfACheckedLeadership(t *testing.T) {
+	s, c := startScript(t, true, synod.TTL(time.Hour))
+	k, w := c.Candidate("w"), newStubborn()
+	id := s.grant(s.hold(), 0)
+	must(k.WaitUntilElected(t.Context()))
+	inGoroutine(func() error { return k.WhileLeading(t.Context(), w.block) })
+	<-w.begun
+	closed := inGoroutine(c.Close)
+	<-w.signalled
+	close(w.end)
+	is(t, <-closed, nil)
+	inGoroutine(k.Close)
+	s.awaitDrop(id)
+	s.end(id, "DROPPED", "OK")
 }
 
 func TestABrokenSessionIsResumedWithTheTokensOfItsWork(t *testing.T) {

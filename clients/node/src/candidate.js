@@ -27,8 +27,9 @@ export function leadershipOf(candidate) {
 
 /**
  * Campaigns in the background until it is closed, and again after each loss or error. The client cannot know when work
- * outside a callback ends. So a leadership that such code has checked stays for one TTL after the last check, unless
- * the program closes the candidate or releases the hold.
+ * outside a callback ends. So close the candidate, or release its hold, when that work has ended. Until then, a
+ * leadership that such code has checked within the last TTL outlasts the close of the client. After a loss or a stop,
+ * it stays for one TTL after the last check.
  */
 export class Candidate {
   #claims;
@@ -204,12 +205,14 @@ export class Candidate {
 }
 
 /**
- * Releases a leadership that has ended, as soon as no work can rely on it.
+ * Releases a leadership that has ended, as soon as no work can rely on it. After the close of the client, only the
+ * program can know that.
  * @param {Claim} claim
  * @param {number} ttlMs
  */
 async function resign(claim, ttlMs) {
   const leftMs = claim.checkedAt + ttlMs - performance.now();
+  if (leftMs > 0 && claim.error?.reason === "CLIENT_CLOSED") return claim.keep();
   if (leftMs > 0) await atMost(leftMs, claim.gone.fired);
   claim.dropAfterBlocks();
   await claim.freed.fired;

@@ -51,6 +51,8 @@ export class Claim {
   blocks = 0;
   /** Whether the program has asked for it without a callback. It then counts as work until it is released. */
   isPlain = false;
+  /** Of a leadership: the program relied on it outside a callback when the client was closed, so it must release it. */
+  isKept = false;
   /** When code outside its callbacks last learned that it was held. */
   checkedAt = -Infinity;
   /** Whether `waitUntilElected` has returned it. */
@@ -78,6 +80,8 @@ export class Claim {
   gone = event();
   /** It was dropped. */
   left = event();
+  /** It was dropped, or it is kept and its callbacks have ended. So the close of the client waits no longer. */
+  settled = event();
   /** The sidecar confirmed the drop, or is not expected to. */
   freed = event();
   #dropsAfterBlocks = false;
@@ -109,7 +113,7 @@ export class Claim {
 
   /** Whether work is known to run under it. */
   get isWorking() {
-    return this.granted && !this.dropped && (this.blocks > 0 || this.isPlain);
+    return this.granted && !this.dropped && (this.blocks > 0 || this.isPlain || this.isKept);
   }
 
   /** Its locks or its leadership, as the sidecar reads them. */
@@ -168,6 +172,7 @@ export class Claim {
     this.dropped = true;
     this.gone.fire();
     this.left.fire();
+    this.settled.fire();
     this.end();
     if (this.session) this.session.drop(this);
     else this.free();
@@ -179,7 +184,14 @@ export class Claim {
   }
 
   leaveBlock() {
-    if (!--this.blocks && this.#dropsAfterBlocks) this.drop();
+    if (--this.blocks) return;
+    if (this.#dropsAfterBlocks) this.drop();
+    else if (this.isKept) this.settled.fire();
+  }
+
+  keep() {
+    this.isKept = true;
+    if (!this.blocks) this.settled.fire();
   }
 
   free() {

@@ -228,7 +228,7 @@ export class Claims {
     this.#stop();
     const sent = this.#sent();
     const awaited = sent.filter((claim) => !this.#isExiting || claim.blocks);
-    const ended = Promise.all(awaited.map((claim) => claim.left.fired));
+    const ended = Promise.all(awaited.map((claim) => claim.settled.fired));
     if (awaited.some((claim) => !claim.dropped)) await atMost(this.settings.ttlMs, ended);
     // Work that remains keeps its session, which is closed in the background.
     if (sent.every((claim) => claim.dropped)) await this.#retired;

@@ -43,7 +43,8 @@ export async function reportStuckWork(claims, sidecar, { namespace, log }, sessi
 function warningOf(claim, namespace) {
   if (claim.revoked) return `${claim.title} is no longer held, but its work still runs long after its signal. End that work, or this process.`;
   const commands = forceOf(claim).map((command) => `\`synodctl ${command}${namespace && ` -n ${namespace}`}\``).join(" and ");
-  const cause = claim.blocks ? "its work has not ended" : "the program has not released it";
+  const omission = claim.isKept ? "the program has not closed its candidate" : "the program has not released it";
+  const cause = claim.blocks ? "its work has not ended" : omission;
   return `${claim.title} blocks other clients, because ${cause} long after its signal. To free it by force, run ${commands}.`;
 }
 

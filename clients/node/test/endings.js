@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { LockLost, LockTimeout } from "@synod/client";
+import { LockLost } from "@synod/client";
 import { begin, breakLock, call, isTaken, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
 import { startScript } from "./script.js";
 
@@ -126,16 +126,61 @@ for (const [name, check] of Object.entries({
   hold: (candidate) => until(() => candidate.hold),
   waitUntilElected: (candidate) => candidate.waitUntilElected(),
 })) {
-  test(`a leadership stays for one TTL after ${name} has shown it`, limit, async (t) => {
-    const client = sidecar.client({ namespace, ttlMs });
-    await check(client.candidate("e"));
-    const passTtl = controlTime(t);
+  test(`a leadership that ${name} has shown outlasts its client until its candidate is closed`, limit, async (t) => {
+    const { client, hold, grant, next, requests, staysOpen } = await startScript(t, { ttlMs: 1000 });
+    const candidate = client.candidate("e");
+    const id = grant(await hold());
+    await check(candidate);
+    await client.close();
+    await until(() => logged.some((line) => /has not closed its candidate.*synodctl election resign e/.test(line)));
+    await staysOpen();
+    assert.deepEqual(requests, []);
+    const closing = candidate.close();
+    assert.equal((await next()).drop.id, id);
+    await closing;
+  });
+
+  test(`after a stop, a leadership stays for one TTL after ${name} has shown it`, limit, async (t) => {
+    const { client, hold, grant, send, next } = await startScript(t, { ttlMs: 1000 });
+    const candidate = client.candidate("e");
+    const id = grant(await hold());
+    const before = performance.now();
+    await check(candidate);
+    send({ stop: { id, reason: "MOVED", message: "" } });
+    await until(() => !candidate.isLeader);
     const closing = client.close();
-    await assert.rejects(synod.lead("e", { waitMs: 0 }), LockTimeout);
-    await passTtl();
-    await Promise.all([closing, until(async () => !(await synod.leader("e")))]);
+    assert.equal((await next()).drop.id, id);
+    assert.ok(performance.now() - before >= 1000);
+    await closing;
   });
 }
+
+test("the close of a client waits only for the callbacks of a checked leadership, and force frees it", limit, async () => {
+  const client = sidecar.client({ namespace, ttlMs });
+  const candidate = client.candidate("a");
+  const hold = await candidate.waitUntilElected();
+  let hasEnded = false;
+  const work = assert.rejects(candidate.whileLeading({}, async () => {
+    await once(hold.signal, "abort");
+    await leaderStays(hold);
+    hasEnded = true;
+  }), LockLost);
+  await leaderStays(hold);
+  await client.close();
+  assert.ok(hasEnded);
+  await work;
+  await leaderStays(hold);
+  await client.close({ force: true });
+  assert.equal(await synod.leader("a"), undefined);
+});
+
+test("a checked leadership does not keep the process alive after the close", async () => {
+  await run("module", `import { Client } from "@synod/client";
+    const synod = new Client({ ttlMs: ${ttlMs} });
+    await synod.candidate("e").waitUntilElected();
+    await synod.close();`);
+  await synod.lead("e", patiently);
+});
 
 test("a checked leadership ends with the close of its candidate, also after that of its client", limit, async () => {
   const client = sidecar.client({ namespace, ttlMs });

@@ -315,6 +315,7 @@ def fork(id: str, client: Client, with_hooks: bool) -> None:
     candidate = client.candidate(id)
     candidate.wait_until_elected()
     if os.fork() != 0:
+        candidate.close()
         return
     try:
         for hook in fork_hooks.call_args_list if with_hooks else ():

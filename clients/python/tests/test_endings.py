@@ -121,18 +121,43 @@ def test_a_leadership_that_was_checked_outlasts_its_client_until_the_program_giv
         until(lambda: not synod.leader("e"))
 
 
-def test_a_leadership_that_was_only_checked_ends_a_ttl_later_and_is_not_stuck(synod, caplog):
-    with connected(ttl=2) as client:
-        client.candidate("e").wait_until_elected()
-        client.close()
-        until(lambda: not synod.leader("e"))
+@pytest.mark.parametrize("check", [lambda each: until(lambda: each.is_leader), lambda each: each.wait_until_elected()])
+def test_no_timer_ends_a_checked_leadership_after_the_close_of_its_client(caplog, check):
+    script = Script(ttl=1)
+    candidate = script.client.candidate("e")
+    id = script.hold()
+    script.send(granted={"id": id, "fencingToken": id})
+    check(candidate)
+    script.client.close()
+    until(lambda: script.called("ReportStuckWork"))
+    assert "has not closed its candidate" in caplog.text
+    assert "synodctl election resign e" in caplog.text
+    script.cut()
+    until(lambda: script.kept == [id])
+    assert script.requests.empty()
+    candidate.close()
+    until(lambda: script.called("CloseSession"))
+
+
+def test_a_checked_leadership_ends_a_ttl_after_a_stop_and_is_not_stuck(caplog):
+    script = Script(ttl=1)
+    candidate = script.client.candidate("e")
+    id = script.hold()
+    script.send(granted={"id": id, "fencingToken": id})
+    hold = candidate.wait_until_elected()
+    script.send(stop={"id": id, "reason": "MOVED", "message": ""})
+    assert hold.lost.wait(PATIENCE)
+    script.client.close()
+    assert script.requests.get(timeout=PATIENCE) == {"drop": {"id": id}}
     assert "by force" not in caplog.text
 
 
 def test_a_leadership_that_was_never_checked_ends_with_its_client(synod):
     with connected(ttl=LONG) as client:
-        client.candidate("e")
-        until(lambda: synod.leader("e"))
+        candidate = client.candidate("e")
+        with candidate.leading():
+            pass
+        client.put("key", "", while_held=candidate)
         client.close()
         until(lambda: not synod.leader("e"))
 

@@ -21,8 +21,9 @@ _PAUSE_SECONDS = 1
 class Candidate(ProcessBound):
     """Campaigns in the background until it is closed, and again after each loss or error.
 
-    The client cannot see the end of work outside a block. So a leadership is handed over only one TTL after the last
-    check that has confirmed it, unless the program closes the candidate or releases that hold.
+    The client cannot see the end of work outside a block. So close the candidate, or release its hold, when that work
+    has ended. Until then, a leadership that was checked within the last TTL outlasts `Client.close()`. After a loss or
+    a stop, it is handed over one TTL after the last check that has confirmed it.
     """
 
     def __init__(self, campaign: Campaign) -> None:

@@ -190,7 +190,15 @@ class Claim:
 
     def has_work(self) -> bool:
         """Whether work may run under this claim, so that it must keep others out, even if it has ended."""
-        return bool(self.users()) or (now() < self.relied_until and not self.released and not self.forced)
+        return self.may_be_stuck() or self._is_relied_on(now())
+
+    def may_be_stuck(self) -> bool:
+        """Whether it has work that no timer ends. That includes a leadership on which the program relied at close()."""
+        is_closed = getattr(self.error, "reason", "") == "CLIENT_CLOSED"
+        return bool(self.users()) or (is_closed and not self.dropped and self._is_relied_on(self.ended_at))
+
+    def _is_relied_on(self, time: float) -> bool:
+        return time < self.relied_until and not self.released and not self.forced
 
 
 def may_wait_for(claims: Iterable[Claim], blocking: bool) -> bool:

@@ -29,14 +29,16 @@ class Fences:
         if not given and while_held is not ABSENT:
             text = "while_held is empty, so the write would have no fence. Pass the candidate itself instead of candidate.hold, or a hold, or leave the option out."  # noqa: E501
             raise InvalidArgument(text, "ARGUMENT_INVALID")
-        self.each = [_resolved(each) for each in given]
+        self._given, self.each = given, [_resolved(each) for each in given]
 
     def message(self) -> Message:
         """Raises LockLost if one of the holds is known to be lost."""
         fences: list[Fence] = []
-        for each in self.each:
+        for given, each in zip(self._given, self.each, strict=True):
             if isinstance(each, Hold):
-                each.ensure_held()
+                # A candidate as a fence is no check after which work may run outside a block.
+                if not (isinstance(given, Candidate) and each._claim.check()):
+                    each.ensure_held()
                 fences += each.fences if isinstance(each, LockSet) else [each.fence]
             else:
                 fences.append(each)
@@ -74,10 +76,11 @@ def _resolved(given: Any) -> Hold | Fence:
     if isinstance(given, Hold):
         return given
     if isinstance(given, Candidate):
-        if hold := given.hold:
+        given._campaign.warn_if_inherited()
+        hold = given._campaign.hold
+        if hold._claim.check():
             return hold
-        name = given._campaign.hold._claim.name
-        raise LockLost(f"This candidate does not lead {name!r}, so nothing was written.", "NOT_LEADER")
+        raise LockLost(f"This candidate does not lead {hold._claim.name!r}, so nothing was written.", "NOT_LEADER")
     require(_is_fence(given), f"while_held contains {given!r:.80}; use {_ADVICE}")
     name, token, kind = given
     known = isinstance(kind, str) and kind.lower() in ("lock", "election")

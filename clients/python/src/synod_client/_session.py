@@ -469,7 +469,7 @@ class Session:
         if self.stopping and claim.is_assigned and not claim.granted:
             claim.end(closed())
         self._send(claim)
-        if (claim.ended or claim.moving or claim.cancelled) and not claim.watched and claim.users():
+        if (claim.ended or claim.moving or claim.cancelled) and not claim.watched and claim.may_be_stuck():
             claim.watched = True
             self._signalled.add(claim)
         if not claim.ended:

@@ -61,15 +61,16 @@ class SignalledWork:
 
     def _is_watched(self, claim: Claim) -> bool:
         blocks_nothing = claim.dropped and not claim.is_job and claim in self._warned
-        return bool(claim.users()) and not blocks_nothing and not claim.inherited()
+        return claim.may_be_stuck() and not blocks_nothing and not claim.inherited()
 
     def _warn(self, claim: Claim) -> None:
         if claim.dropped:
             log.warning("%s is no longer held, but its work has not ended or released it.", claim.title)
             return
         log.warning(
-            "%s blocks other clients, because its work has not ended or released it since its signal. To free it by force, run: %s",  # noqa: E501
+            "%s blocks other clients, because %s since its signal. To free it by force, run: %s",
             claim.title,
+            "its work has not ended or released it" if claim.users() else "the program has not closed its candidate",
             "; ".join(self._command(claim, name, token) for name, token in claim.tokens()),
         )
 
