@@ -37,29 +37,27 @@ public final class JobRun {
 
     private final LockHandle handle;
     private final Values values;
-    private final boolean limited;
     private final Deque<JobRun> started = STARTED.get();
     /** The call of the job until it is unlocked, and the stages of {@link #holdUntil}. */
     private final AtomicInteger parts = new AtomicInteger(1);
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** The timer of the current term. */
-    private volatile CompletableFuture<Boolean> timer = new CompletableFuture<>();
+    /** Becomes true when {@code lockAtMostFor} has passed, or false if no warning is needed. */
+    private volatile CompletableFuture<Boolean> timer = CompletableFuture.completedFuture(false);
     private final Interruption interruption = new Interruption();
     private volatile boolean finished;
 
-    private JobRun(LockHandle handle, Values values, boolean limited) {
+    private JobRun(LockHandle handle, Values values) {
         this.handle = handle;
         this.values = values;
-        this.limited = limited;
     }
 
     /**
      * Starts a run, or releases the lock if the job has run elsewhere since {@code next} was read.
      *
-     * @param limited whether the job gets its signal after {@code lockAtMostFor}
+     * @param warns whether a warning is logged after {@code lockAtMostFor}
      */
     static Optional<SimpleLock> start(
-            LockHandle handle, NextRun next, LockConfiguration job, boolean limited) {
+            LockHandle handle, NextRun next, LockConfiguration job, boolean warns) {
         boolean stored = false;
         try {
             stored = next.replace(handle, job);
@@ -68,7 +66,7 @@ public final class JobRun {
                 handle.close();
             }
         }
-        return stored ? Optional.of(new JobRun(handle, next.values(), limited).begin(job)) : Optional.empty();
+        return stored ? Optional.of(new JobRun(handle, next.values()).begin(job, warns)) : Optional.empty();
     }
 
     /** Returns the run of the job on this thread. If jobs are nested, it is the innermost one. */
@@ -146,7 +144,7 @@ public final class JobRun {
         return true;
     }
 
-    private SimpleLock begin(LockConfiguration job) {
+    private SimpleLock begin(LockConfiguration job, boolean warns) {
         started.addFirst(this);
         handle.asBlock().onLost(loss -> {
             if (loss.kind() != Loss.Kind.RELEASED) {
@@ -154,7 +152,24 @@ public final class JobRun {
             }
             interruption.send();
         });
-        return new Term(job);
+        if (warns) {
+            warnIfOverdue(job);
+        }
+        return new Term(job.getName());
+    }
+
+    private void warnIfOverdue(LockConfiguration job) {
+        Duration limit = job.getLockAtMostFor();
+        timer = new CompletableFuture<>();
+        timer.completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
+                .thenAccept(late -> {
+                    if (late && handle.isHeld()) {
+                        LOG.warn("""
+                                the job {} still runs after its lockAtMostFor of {}, and keeps its lock \
+                                until it has ended. If it hangs, use force in the namespace of this client: \
+                                synodctl lock break {}""", job.getName(), limit, handle.name());
+                    }
+                });
     }
 
     /**
@@ -162,27 +177,11 @@ public final class JobRun {
      * {@code AbstractSimpleLock} would refuse the unlock after a failed extension.
      */
     private final class Term implements SimpleLock {
-        private final LockConfiguration job;
-        private final long startNanos = System.nanoTime();
-        /** True if {@code lockAtMostFor} has passed, false if the term has ended before that. */
-        private final CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        private final String name;
         private volatile boolean hasEnded;
 
-        Term(LockConfiguration job) {
-            this.job = job;
-            timer = timedOut;
-            if (limited) {
-                Duration limit = job.getLockAtMostFor();
-                timedOut.completeOnTimeout(true, TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS)
-                        .thenAccept(late -> {
-                            if (late) {
-                                LOG.warn("""
-                                        the job {} still runs after its lockAtMostFor of {}, so it must \
-                                        stop; it keeps its lock until it has ended""", job.getName(), limit);
-                                handle.signal("the lockAtMostFor of its job has passed");
-                            }
-                        });
-            }
+        Term(String name) {
+            this.name = name;
         }
 
         @Override
@@ -204,11 +203,13 @@ public final class JobRun {
         @Override
         public Optional<SimpleLock> extend(Duration atMostFor, Duration atLeastFor) {
             checkNotEnded();
-            var extended = new LockConfiguration(ClockProvider.now(), job.getName(), atMostFor, atLeastFor);
-            // The timer is stopped last, so that the limit still applies after an error.
-            if (!isOver() && store(extended) && timedOut.complete(false)) {
+            var extended = new LockConfiguration(ClockProvider.now(), name, atMostFor, atLeastFor);
+            if (handle.isHeld() && store(extended)) {
                 hasEnded = true;
-                return Optional.of(new Term(extended));
+                if (timer.complete(false)) { // a run gets at most one warning
+                    warnIfOverdue(extended);
+                }
+                return Optional.of(new Term(name));
             }
             // The job still runs. So the run stays current and keeps its claim, but its ensureHeld fails.
             handle.signal("its job could not extend it");
@@ -219,14 +220,8 @@ public final class JobRun {
             if (hasEnded) {
                 throw new IllegalStateException("""
                         the lock of the job %s was already unlocked or extended; after an extension, use the \
-                        lock that it returned""".formatted(job.getName()));
+                        lock that it returned""".formatted(name));
             }
-        }
-
-        /** Reads the clock, because the timer may be late. */
-        private boolean isOver() {
-            Duration passed = Duration.ofNanos(System.nanoTime() - startNanos);
-            return !handle.isHeld() || limited && passed.compareTo(job.getLockAtMostFor()) >= 0;
         }
 
         private boolean store(LockConfiguration extended) {

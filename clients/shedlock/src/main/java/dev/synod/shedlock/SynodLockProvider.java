@@ -16,9 +16,9 @@ import net.javacrumbs.shedlock.support.LockException;
 
 /**
  * Guards each job with the lock {@code shedlock/NAME}, so a process that dies frees its jobs without waiting
- * for {@code lockAtMostFor}. A job that still runs after that time gets its signal, and keeps its lock until
- * it has ended. The end of {@code lockAtLeastFor} is stored under the key of the same name before the job
- * starts, and so also holds after a crash. Names are {@linkplain Names#escape escaped}.
+ * for {@code lockAtMostFor}. A job that still runs after that time continues with its lock, and a warning is
+ * logged. The end of {@code lockAtLeastFor} is stored under the key of the same name before the job starts,
+ * and so also holds after a crash. Names are {@linkplain Names#escape escaped}.
  *
  * <p>If the session of the client has expired, the next job {@linkplain Coordination#renew renews} it. All
  * methods may be called on any thread.
@@ -27,21 +27,21 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
     private static final String PREFIX = "shedlock/";
 
     private final Coordination coordination;
-    private final boolean limited;
+    private final boolean warns;
 
-    /** Creates a provider that signals a job after {@code lockAtMostFor}. It never closes the client. */
+    /** Creates a provider that logs a warning after {@code lockAtMostFor}. It never closes the client. */
     public SynodLockProvider(Coordination coordination) {
         this(coordination, true);
     }
 
-    private SynodLockProvider(Coordination coordination, boolean limited) {
+    private SynodLockProvider(Coordination coordination, boolean warns) {
         this.coordination = coordination;
-        this.limited = limited;
+        this.warns = warns;
     }
 
     /**
-     * Returns a provider that ignores {@code lockAtMostFor}, so that a slow job gets no signal. With either
-     * provider, a job keeps its lock until it has ended.
+     * Returns a provider that logs no warning after {@code lockAtMostFor}. With either provider, a job keeps
+     * its lock until it has ended.
      */
     public SynodLockProvider holdUntilDone() {
         return new SynodLockProvider(coordination, false);
@@ -83,7 +83,7 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
                 return Optional.empty();
             }
             return coordination.lock(name).tryAcquire()
-                    .flatMap(handle -> JobRun.start(handle, next, job, limited));
+                    .flatMap(handle -> JobRun.start(handle, next, job, warns));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return Optional.empty();

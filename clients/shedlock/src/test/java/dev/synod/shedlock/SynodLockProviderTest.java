@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
@@ -78,24 +79,13 @@ final class SynodLockProviderTest {
     }
 
     @Test
-    void holdUntilDoneIgnoresLockAtMostFor() {
-        SimpleLock slow = first.holdUntilDone().lock(job("slow", Duration.ofMillis(1), ZERO)).orElseThrow();
-        LockHandle ofSlow = SynodLockProvider.currentLock();
-        SimpleLock limited = first.lock(job("limited", Duration.ofMillis(2), ZERO)).orElseThrow();
-        LockHandle ofLimited = SynodLockProvider.currentLock();
-
-        await().atMost(PATIENCE).until(() -> !ofLimited.isHeld());
-
-        assertThat(ofSlow.isHeld()).isTrue();
-        limited.unlock();
-        slow.unlock();
-    }
-
-    @Test
-    void lockAtMostForInterruptsAJobWhichKeepsItsLockUntilItEnds() {
+    void aJobContinuesWithItsLockAfterLockAtMostFor() {
         Runnable slow = () -> {
-            awaitInterrupt();
-            Thread.interrupted();
+            CompletableFuture<Loss> signal = new CompletableFuture<>();
+            SynodLockProvider.currentLock().onLost(signal::complete);
+
+            assertThat(signal).failsWithin(Duration.ofSeconds(1)).withThrowableThat()
+                    .isInstanceOf(TimeoutException.class);
             assertThat(second.lock(job("job", HOUR, ZERO))).isEmpty();
         };
 
@@ -125,10 +115,11 @@ final class SynodLockProviderTest {
 
     @Test
     void aProgramThatCallsTheProviderItselfGetsASignalButNoInterrupt() {
-        SimpleLock lock = first.lock(job("job", Duration.ofMillis(1), ZERO)).orElseThrow();
+        SimpleLock lock = first.lock(job("job", HOUR, ZERO)).orElseThrow();
         CompletableFuture<Loss> signal = new CompletableFuture<>();
         SynodLockProvider.currentLock().onLost(signal::complete);
 
+        b.lock("shedlock/job").breakLock("test");
         assertThat(signal).succeedsWithin(PATIENCE);
 
         assertThat(Thread.interrupted()).isFalse();

@@ -26,7 +26,7 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  * <ol>
  *   <li>When the context begins to close, no further job starts.
  *   <li>In the phase of Spring's schedulers, before any bean is destroyed, Spring waits for the work, at most
- *   for {@code spring.lifecycle.timeout-per-shutdown-phase}.
+ *   for the {@link ShutdownTime}.
  *   <li>The executors are destroyed, and may wait for their tasks.
  *   <li>The client is closed. It signals the remaining work, and waits for it at most one TTL. Work that
  *   continues keeps its lock.
@@ -83,6 +83,7 @@ final class LockedWork implements SmartLifecycle, ApplicationListener<ContextClo
 
     @Override
     public void start() {
+        ShutdownTime.configure(context, getPhase());
         running = true;
     }
 

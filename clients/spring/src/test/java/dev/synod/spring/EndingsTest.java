@@ -61,14 +61,12 @@ final class EndingsTest {
     enum Ending {
         SHUTDOWN,
         CLOSE_OF_CLIENT,
-        LOCK_AT_MOST_FOR,
         CANCEL,
         YIELD;
 
         EnumSet<Work> kinds() {
             return switch (this) {
                 case SHUTDOWN, CLOSE_OF_CLIENT -> EnumSet.allOf(Work.class);
-                case LOCK_AT_MOST_FOR -> EnumSet.range(Work.METHOD, Work.PUBLISHER);
                 case CANCEL -> EnumSet.range(Work.STAGE, Work.PUBLISHER);
                 case YIELD -> EnumSet.of(Work.GRANTED_LISTENER, Work.REVOKED_LISTENER);
             };
@@ -76,17 +74,17 @@ final class EndingsTest {
     }
 
     static class Jobs {
-        @SchedulerLock(name = "job", lockAtMostFor = "${limit}")
+        @SchedulerLock(name = "job")
         public void method(Runnable body) {
             body.run();
         }
 
-        @SchedulerLock(name = "job", lockAtMostFor = "${limit}")
+        @SchedulerLock(name = "job")
         public Future<String> future(Supplier<Future<String>> body) {
             return body.get();
         }
 
-        @SchedulerLock(name = "job", lockAtMostFor = "${limit}")
+        @SchedulerLock(name = "job")
         public Mono<String> publisher(Supplier<Mono<String>> body) {
             return body.get();
         }
@@ -105,7 +103,6 @@ final class EndingsTest {
                 .at(cluster.member(0).endpoint(), Jobs.class, LifecycleAutoConfiguration.class)
                 .listeners(event -> listen(work, event))
                 .run("--synod.ttl=" + TTL, "--synod.leader.roles=" + (work.leads() ? NAME : ""),
-                        "--limit=" + (ending == Ending.LOCK_AT_MOST_FOR ? "1s" : "1h"),
                         "--spring.lifecycle.timeout-per-shutdown-phase=100ms");
         try {
             Future<?> result = begin(work, application);
@@ -169,7 +166,6 @@ final class EndingsTest {
         switch (ending) {
             case SHUTDOWN -> application.close();
             case CLOSE_OF_CLIENT -> application.getBean(Coordination.class).close();
-            case LOCK_AT_MOST_FOR -> signal.join();
             case CANCEL -> result.cancel(true);
             case YIELD -> role.join().yield();
         }

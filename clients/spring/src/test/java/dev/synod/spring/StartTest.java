@@ -97,6 +97,12 @@ final class StartTest {
     }
 
     @Test
+    void aMalformedTimeToFinishIsReported() {
+        assertThat(report(applications.at(endpoint), "--SYNOD_FINISH_SECONDS=5m"))
+                .contains("SYNOD_FINISH_SECONDS is \"5m\"", "whole seconds");
+    }
+
+    @Test
     void aMisspeltPropertyFailsTheStart() {
         assertThat(catchThrowable(() -> applications.at(endpoint).run("--synod.namspace=shop").close()))
                 .rootCause().hasMessageContaining("synod.namspace");
