@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "any:with --once, the exit status of the command",
             "0:with --once, also if the latest planned time has succeeded elsewhere, or the job is paused",
-            "1:with --once, the latest planned time has failed elsewhere, or was missed",
+            "1:with --once, the latest planned time has failed elsewhere, was missed, or is too old",
             "64:the schedule or another setting is invalid, or the command cannot be started",
             "69:no sidecar answers at the start; with --once, also if the cluster has no quorum",
             "76:with --once, the run was lost or stopped, or has exceeded its time limit"},
@@ -139,8 +139,9 @@ final class JobRunCommand implements Callable<Integer> {
 
     @Option(names = "--once",
             description = """
-                    Run the command only if a planned time is due now, and then exit. If another client has \
-                    taken that time, wait for its run, and fail unless it has succeeded.""")
+                    Run the command only if a planned time is due, and then exit. If none is due, wait for \
+                    the next one if it is at most 5m away and nearer than the last one. If another client \
+                    has taken the time, wait for its run, and fail unless it has succeeded.""")
     private boolean once;
     // spotless:on
 
@@ -159,7 +160,7 @@ final class JobRunCommand implements Callable<Integer> {
                 Notices.OfClient _ = new Notices.OfClient(spec);
                 Coordination coordination = client.withoutSession(options)) {
             Job job = ClientOptions.checked(() -> job(coordination).finishWithin(finish));
-            var current = new CurrentTime(options, name, this::say);
+            var current = new CurrentTime(options, name, catchUp, this::say);
             while (true) {
                 Optional<Run> due = once ? next(job) : awaitRun(job);
                 if (due.isEmpty() && current.awaitSuccess()) {

@@ -19,12 +19,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,6 +226,50 @@ final class JobCommandsTest {
 
         assertThat(run.status()).as(run.err()).isEqualTo(1);
         assertThat(run.err()).contains("has not succeeded", "missed: missed");
+    }
+
+    @Test
+    void onceFailsForANewJobWhoseLatestTimeIsTooOld() {
+        List<String> line = script(socket("agent"), "late", RARELY, "--once --catch-up 1m", "exit 8");
+
+        Run late = run(line);
+
+        assertThat(late.status()).as(late.err()).isEqualTo(1);
+        assertThat(late.err()).contains("older than the catch-up time", "job trigger late -n default");
+        assertThat(ask("job trigger late -n default").status()).isZero();
+        assertThat(run(line).status()).isEqualTo(8);
+    }
+
+    @Test
+    void onceAcceptsOnlyASuccessWithinTheCatchUpTime() {
+        assertThat(once("old", "--attempts 1", "exit 0").status()).isZero();
+        assertThat(once("old", "--catch-up 1h", "exit 8").status()).isZero();
+
+        Run old = await().atMost(PATIENCE)
+                .until(() -> once("old", "--catch-up 2s", "exit 8"), run -> run.status() != 0);
+
+        assertThat(old.status()).as(old.err()).isEqualTo(1);
+        assertThat(old.err()).contains("its result for", "older than the catch-up time");
+    }
+
+    /** With the long catch-up time, the first call runs the previous time. With the short one, it waits. */
+    @ParameterizedTest
+    @CsvSource({"366d", "1h"})
+    void onceWaitsForATimeThatIsAboutToCome(String catchUp) throws IOException {
+        long soon = Instant.now().getEpochSecond() + 15;
+        // An interval of some months, of which a multiple comes soon.
+        long interval = LongStream.range(100, 1_000).map(count -> Math.ceilDiv(soon, count)).boxed()
+                .min(Comparator.comparingLong(seconds -> Math.floorMod(-soon, seconds))).orElseThrow();
+        String job = "early-" + catchUp;
+        List<String> line = script(socket("agent"), job, "@every %ss".formatted(interval),
+                "--once --catch-up " + catchUp, "note $$");
+
+        for (Run pod : List.of(run(line), run(line))) {
+            assertThat(pod.status()).as(pod.err()).isZero();
+        }
+
+        assertThat(starts(job)).extracting(Start::planned)
+                .containsOnlyOnce(Instant.ofEpochSecond(Math.ceilDiv(soon, interval) * interval));
     }
 
     @Test
