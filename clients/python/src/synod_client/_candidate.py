@@ -137,7 +137,8 @@ class Campaign:
     def update(self, claim: Claim) -> None:
         claim.check()
         if whole := claim.whole:
-            whole.parts.discard(claim)
+            if not claim.threads:
+                whole.parts.discard(claim)
             self.session.update(whole)
 
     def until_decided(self, claim: Claim) -> float:

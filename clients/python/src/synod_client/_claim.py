@@ -44,6 +44,7 @@ class Claim:
         self.block: Block | None = None
         self.hold: Callable[[], object] = lambda: None  # a weak reference
         self.released = False
+        self.threads: set[object] = set()  # the functions that still run after a cancellation has ended their block
         self.forced = False  # its client was closed by force, so it is freed although its work may run
         self.outcome = NOT_STARTED  # of a job or a shard, like the next four
         self.failure = ""
@@ -123,8 +124,9 @@ class Claim:
 
     @property
     def in_use(self) -> bool:
-        """Whether its block runs. Without a block, it is in use until the program releases it."""
-        return self.granted and not self.released and (not self.block or bool(self.block.statement()))
+        """Whether its block or one of `threads` runs. Without a block, it is in use until the program releases it."""
+        is_open = self.granted and not self.released and (not self.block or bool(self.block.statement()))
+        return is_open or bool(self.threads)  # in this order, because the block adds them before it ends
 
     def tokens(self) -> list[tuple[str, int]]:
         """The name and the fencing token of each lock or leadership that it was granted."""
@@ -169,7 +171,7 @@ class Claim:
         elif self.guarantee and not (left := self.guarantee.left()):
             text = "The session was not renewed in time. Check the sidecar and its quorum. If this process was blocked, use a longer ttl."  # noqa: E501
             self.end(SynodError(text, "GUARANTEE_ENDED"))
-        elif self.released:
+        elif self.released and not self.threads:
             self.end(None)
         return 0.0 if self._ends else left
 

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
 
 from ._claim import Block, Claim, entered
 from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary
+from ._threads import follows_cancellation, threads_of
 from ._waiting import now
 
 Self = TypeVar("Self", bound="Hold")
@@ -164,6 +165,8 @@ class Hold(ProcessBound):
         return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
+        if error is not None and follows_cancellation(error):
+            self._keep_for_threads()
         maybe_applied = self._report_writes(error)
         self._claim.changes.wait(self._leave(error))
         if error is None:
@@ -186,6 +189,8 @@ class Hold(ProcessBound):
             self._claim.changes.listeners.discard(self._listener)
             self._listener = None
         only_ours = bool(self._cancellations)
+        if only_ours or self._claim.cancelled or (error is not None and follows_cancellation(error)):
+            self._keep_for_threads()
         if sys.version_info >= (3, 11) and task:
             for _ in self._cancellations:
                 only_ours = task.uncancel() == 0
@@ -201,6 +206,21 @@ class Hold(ProcessBound):
 
     if not TYPE_CHECKING:
         __exit__, __aexit__ = _WatchedExit(__exit__), _WatchedExit(__aexit__)
+
+    def _keep_for_threads(self) -> None:
+        """The block ends without its threads, which may need what the task does next. So it does not wait for them."""
+        for future, blocks in threads_of(self._claim):
+            for claim in blocks:  # an outer block may see no cancellation
+                if claim.running and isinstance(hold := claim.hold(), Hold):
+                    claim.threads.add(future)
+                    future.add_done_callback(hold._end_thread)
+        if self._claim.threads:
+            self._lost.set()
+
+    def _end_thread(self, future: object) -> None:
+        self._claim.threads.discard(future)
+        if self._claim.released:
+            self._drop()
 
     def _report_writes(self, error: BaseException | None) -> bool:
         """Returns whether the block may have written. If a loss or a close ends it, that error says so."""

@@ -98,6 +98,7 @@ class Membership:
                     await work.perform_async(shard)
             except work.failures as error:
                 self._report_failure(shard, error)
+            await shard._claim.changes.wait_async(lambda: math.inf if shard._claim.threads else 0)
 
         def create_task(waiting: list[Shard]) -> None:
             with suppress(IndexError):  # the shard was given back
