@@ -1,5 +1,7 @@
 package dev.synod.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.synod.admin.output.Output;
 import dev.synod.cli.child.Children;
 import dev.synod.node.testing.PortBlock;
@@ -89,6 +91,13 @@ public record Run(int status, String out, String err) {
         }
         int status = line.execute(texts);
         return new Run(status, "", err.toString());
+    }
+
+    /** Stores a value, and returns its revision. */
+    public static String put(String key, String value, String endpoint) {
+        Run run = of("kv", "put", key, value, "--endpoint", endpoint);
+        assertThat(run.status()).as(run.err()).isZero();
+        return run.out().replace("revision", "").strip();
     }
 
     /**

@@ -89,9 +89,9 @@ final class SeveralEndpointsTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @ValueSource(strings = {"kv watch a --from 1 --count 1", "demo --rounds 1"})
+    @ValueSource(strings = {"kv watch a --from REVISION --count 1", "demo --rounds 1"})
     void commandsThatUseTheJavaClientAlsoFindTheReadyEndpoint(String line) {
-        Run run = run(line, nobody(), member());
+        Run run = run(line.replace("REVISION", Run.put("a", "b", member())), nobody(), member());
         assertThat(run.status()).as(run.err()).isZero();
     }
 

@@ -84,8 +84,8 @@ final class KvRoundTripTest {
     private void outlast(String prefix, LinkProxy.Ends ends) throws Exception {
         try (LinkProxy proxy = new LinkProxy(port())) {
             String at = " --endpoint 127.0.0.1:" + proxy.port();
-            String values = "kv watch " + prefix + " --prefix --from 1" + at;
-            assertThat(Run.of("kv", "put", prefix + "a", "1", "--endpoint", endpoint()).status()).isZero();
+            String first = Run.put(prefix + "a", "1", endpoint());
+            String values = "kv watch " + prefix + " --prefix --from " + first + at;
             CompletableFuture<Run> watch = printing(values + " --count 2 --max-outage none");
             CompletableFuture<Run> observed =
                     printing("election watch e --allow-gaps --count 2 --max-outage none" + at);
@@ -126,7 +126,7 @@ final class KvRoundTripTest {
     @Tag("long")
     @Execution(ExecutionMode.CONCURRENT) // the others run while it waits
     void aWatchWaitsForASlowReaderOfItsOutput() throws Exception {
-        assertThat(Run.of("kv", "put", "slow/a", "1", "--endpoint", endpoint()).status()).isZero();
+        String first = Run.put("slow/a", "1", endpoint());
         CountDownLatch writing = new CountDownLatch(1);
         CompletableFuture<Void> read = new CompletableFuture<>();
         ByteArrayOutputStream out = new ByteArrayOutputStream() {
@@ -138,8 +138,8 @@ final class KvRoundTripTest {
             }
         };
         CompletableFuture<Run> watch = new CompletableFuture<>();
-        started(watch, out, "kv", "watch", "slow/", "--prefix", "--from", "1", "--count", "1", "--endpoint",
-                endpoint(), "--max-outage", "0s");
+        started(watch, out, "kv", "watch", "slow/", "--prefix", "--from", first, "--count", "1",
+                "--endpoint", endpoint(), "--max-outage", "0s");
         assertThat(writing.await(60, TimeUnit.SECONDS)).isTrue();
         assertThatThrownBy(() -> watch.get(17, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
         read.complete(null);

@@ -90,6 +90,10 @@ final class HttpAgent implements RunnerHost, SessionOwner {
     }
 
     private void tick() {
+        if (pods.outside().isHealed() && !job.settings().hasSignal() && hasRequest()) {
+            kill(); // the run keeps its lock until the kubelet ends the pod
+            return;
+        }
         stream().ping();
         pod.after(runner.tick(), this::tick);
     }
