@@ -108,6 +108,31 @@ def test_a_lock_stays_for_a_thread_that_a_task_group_has_cancelled(client):
     asyncio.run(main())
 
 
+def test_a_lock_stays_for_a_thread_whose_sibling_has_failed(client):
+    work = Work()
+
+    def fail():
+        work.started.wait(PATIENCE)
+        raise KeyError
+
+    async def main():
+        with pytest.raises(KeyError):
+            async with client.lock("a"):
+                await asyncio.gather(asyncio.to_thread(work), asyncio.to_thread(fail))
+        work.assert_keeps(client, lambda: holders(client, "a"))
+
+    asyncio.run(main())
+
+
+def test_a_block_that_fails_on_such_a_thread_frees_its_lock(client):
+    def work():
+        with suppress(asyncio.TimeoutError), client.lock("a"):
+            raise asyncio.TimeoutError
+        return holders(client, "a")
+
+    assert not asyncio.run(asyncio.to_thread(work))
+
+
 def test_the_loss_of_an_inner_lock_does_not_free_the_leadership_around_it(client):
     work, candidate = Work(), client.candidate("e")
 

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
 
 from ._claim import Block, Claim, entered
 from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary
-from ._threads import follows_cancellation, threads_of
+from ._threads import threads_of
 from ._waiting import now
 
 Self = TypeVar("Self", bound="Hold")
@@ -165,7 +165,7 @@ class Hold(ProcessBound):
         return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
-        if error is not None and follows_cancellation(error):
+        if error is not None:
             self._keep_for_threads()
         maybe_applied = self._report_writes(error)
         self._claim.changes.wait(self._leave(error))
@@ -189,7 +189,7 @@ class Hold(ProcessBound):
             self._claim.changes.listeners.discard(self._listener)
             self._listener = None
         only_ours = bool(self._cancellations)
-        if only_ours or self._claim.cancelled or (error is not None and follows_cancellation(error)):
+        if only_ours or self._claim.cancelled or error is not None:
             self._keep_for_threads()
         if sys.version_info >= (3, 11) and task:
             for _ in self._cancellations:

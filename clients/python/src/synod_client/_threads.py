@@ -4,9 +4,9 @@ Python has no call for this question, so this module reads the private work item
 of all threads. The context alone would not do: tracebacks and timers keep it after the function has returned.
 """
 
-import asyncio
 import inspect
 import sys
+import threading
 from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import suppress
@@ -18,13 +18,6 @@ from ._claim import Claim, entered
 
 _SUSPENDS = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 _ATTEMPTS_MAX = 100
-
-
-def follows_cancellation(error: BaseException | None) -> bool:
-    """A timeout and a task group cancel what they await, and then raise their own error."""
-    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
-        return True
-    return isinstance(error, asyncio.CancelledError | asyncio.TimeoutError)
 
 
 def threads_of(claim: Claim) -> Iterator[tuple[Future[object], tuple[Claim, ...]]]:
@@ -51,7 +44,10 @@ def _blocks(function: object) -> tuple[Claim, ...]:
 
 
 def _all_frames() -> Iterator[FrameType]:
+    """Leaves out this thread, on which the block itself may run as such a function."""
     for thread, top in sys._current_frames().items():
+        if thread == threading.get_ident():
+            continue
         frame: FrameType | None = top
         for _ in range(_ATTEMPTS_MAX):
             while frame and (caller := frame.f_back):

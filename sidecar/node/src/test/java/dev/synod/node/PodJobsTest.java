@@ -160,7 +160,7 @@ final class PodJobsTest {
 
         nextRun().answer("HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n\r\n");
 
-        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError()).contains("only when it is done");
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_LOST).getError()).contains("only when it is done");
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentTime {
     private static final long POLL_MILLIS = 500;
+    /** A pod that starts this close to a time is meant for it, whatever has happened before. */
+    private static final long SKEW_SECONDS = 5;
     /** How long before its time a pod may start, because clocks differ. */
     private static final long EARLY_SECONDS_MAX = 300;
 
@@ -66,7 +68,8 @@ final class CurrentTime {
                 long now = Instant.now().getEpochSecond();
                 long next = job.getNext().getSeconds();
                 boolean isComing = job.hasNext() && (next <= now
-                        || awaited.orElse(next) == next && isNear(JobViews.times(job), next, now));
+                        || awaited.orElse(next) == next && isNear(JobViews.times(job), next, now)
+                                && (next - now <= SKEW_SECONDS || !mayRepeatFailure(job)));
                 if (job.hasPaused() && (isComing || latest(job).isEmpty())) {
                     return acceptPause();
                 }
@@ -93,6 +96,12 @@ final class CurrentTime {
     static boolean isNear(JobTimes times, long next, long now) {
         long early = next - now;
         return early <= EARLY_SECONDS_MAX && times.between(now - early, next - 1).findAny().isEmpty();
+    }
+
+    /** Kubernetes may have started this pod for a failed one. The next time must not hide that failure. */
+    private static boolean mayRepeatFailure(Job job) {
+        return job.getRunsCount() > 0 && job.getRuns(0).getAttempt() > 0
+                && job.getRuns(0).getOutcome() != JobOutcome.JOB_OUTCOME_SUCCEEDED;
     }
 
     private void awaitNext(Job job, long now) throws InterruptedException {

@@ -110,7 +110,10 @@ final class JobRequests {
         if (!result.failure().isEmpty()) {
             return result.wasSent() ? Run.Outcome.LOST : Run.Outcome.NOT_STARTED;
         }
-        boolean hasSucceeded = result.status() < 300 && result.status() != ACCEPTED;
+        if (result.status() == ACCEPTED) {
+            return Run.Outcome.LOST; // a retry would run beside the work
+        }
+        boolean hasSucceeded = result.status() < 300;
         LOG.atLevel(hasSucceeded ? Level.INFO : Level.WARN)
                 .log("the run of the job {} has ended with the status {}", job.name(), result.status());
         return hasSucceeded ? Run.Outcome.SUCCEEDED : Run.Outcome.FAILED;
