@@ -5,6 +5,9 @@ import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one process and their rights. Call it on the event loop, except {@link #refresh}. */
@@ -12,6 +15,7 @@ public final class Access {
     private final Tokens tokens;
     private final @Nullable AccessFile file;
     private final Needs needs = new Needs();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile boolean servesPaths;
 
     private Access(Tokens tokens, @Nullable AccessFile file) {
@@ -56,9 +60,17 @@ public final class Access {
 
     /** Reads the rules again if their file has changed. May block: not on the event loop. */
     public void refresh() {
-        if (file != null) {
-            file.refresh();
+        if (file != null && file.refresh()) {
+            listeners.forEach(Runnable::run);
         }
+    }
+
+    /**
+     * Runs {@code listener} on the event loop each time after new rules or a new list of teams have come into
+     * force. It stays registered as long as the process runs. Any thread may call this.
+     */
+    public void onChange(Executor eventLoop, Runnable listener) {
+        listeners.add(() -> eventLoop.execute(listener));
     }
 
     /** Whether calls on loopback must send a token. */

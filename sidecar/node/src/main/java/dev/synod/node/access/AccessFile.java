@@ -37,18 +37,21 @@ final class AccessFile {
 
     /**
      * Reads the file again if it has changed. If it is invalid, the previous rules stay in force. May block.
+     *
+     * @return whether new rules are in force
      */
-    synchronized void refresh() {
+    synchronized boolean refresh() {
         try {
             byte[] found = Files.readAllBytes(path);
             if (Arrays.equals(found, content)) {
                 lastRefusal = "";
-                return;
+                return false;
             }
             rules = parse(found);
             content = found;
             lastRefusal = "";
             LOG.info("the access file {} has changed, and its new rules are in force", path);
+            return true;
         } catch (IOException | WrongRuleException e) {
             String refusal = String.valueOf(e.getMessage());
             if (!refusal.equals(lastRefusal)) {
@@ -56,6 +59,7 @@ final class AccessFile {
                 LOG.error("the access file has changed but cannot be used, so the previous rules stay: {}",
                         refusal);
             }
+            return false;
         }
     }
 }
