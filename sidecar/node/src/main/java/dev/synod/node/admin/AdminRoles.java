@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 public final class AdminRoles implements ServerInterceptor {
     private static final Set<String> LOOKING = Stream.of(
             AdminServiceGrpc.getGetStatusMethod(), AdminServiceGrpc.getConfirmStatusMethod(),
-            AdminServiceGrpc.getGetDigestMethod(), AdminServiceGrpc.getStreamBackupMethod())
+            AdminServiceGrpc.getGetDigestMethod(), AdminServiceGrpc.getStreamBackupMethod(),
+            AdminServiceGrpc.getGetMetricsMethod())
             .map(MethodDescriptor::getFullMethodName).collect(Collectors.toUnmodifiableSet());
 
     private final ServerInterceptor lookers;
