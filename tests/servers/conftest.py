@@ -28,11 +28,11 @@ class Machine:
 
         until(f"a server at {host}:{port}", listens)
 
-    def start_agent(self, host, *flags):
+    def start_agent(self, host, *flags, **options):
         names = ["native", "peers", "admin", "probes", "http", "gate", "finish", "route", "link"]
         ports = [f"--listen-{name}={host}:{7400 + i}" for i, name in enumerate(names)]
         usual = ["--form=agent", "--members=127.0.0.1:7401", "--insecure-peers", f"--member-name={host}"]
-        self.serve(host, 7403, SYNOD / "bin/synod", *usual, *ports, *flags)
+        self.serve(host, 7403, SYNOD / "bin/synod", *usual, *ports, *flags, **options)
 
     def synodctl(self, *arguments):
         return subprocess.run([SYNOD / "bin/synodctl", *arguments], capture_output=True, text=True, timeout=180)

@@ -18,7 +18,9 @@ spec:
       volumes: [{name: nginx, configMap: {name: shop}}, {name: tmp, emptyDir: {}}]
       containers:
         - {name: app, image: "nginxinc/nginx-unprivileged:1.28",
-           command: [nginx, -e, stderr, -c, /etc/nginx/nginx.conf],
+           # nginx cannot read variables. Without this one, it does not start.
+           command: [sh, -c, 'sed "s/SECRET/${SYNOD_JOB_SECRET:?}/" /etc/nginx/nginx.conf >/tmp/nginx.conf &&
+                              exec nginx -e stderr -c /tmp/nginx.conf'],
            volumeMounts: [{name: nginx, mountPath: /etc/nginx}, {name: tmp, mountPath: /tmp}],
            resources: {requests: {cpu: 100m}}}
 ---
@@ -31,5 +33,12 @@ data:
     http {
       client_body_temp_path /tmp/a; proxy_temp_path /tmp/b; fastcgi_temp_path /tmp/c;
       uwsgi_temp_path /tmp/d; scgi_temp_path /tmp/e; access_log off;
-      server { listen 8080; location / { return 200 "$hostname\n"; } }
+      server {
+        listen 8080;
+        location / { return 200 "$hostname\n"; }
+        location /jobs/ {
+          if ($http_synod_secret != "SECRET") { return 403; } # only the agent of this pod knows it
+          return 200 "done\n";
+        }
+      }
     }

@@ -24,8 +24,8 @@ settings.configure(
 
 @csrf_exempt
 def report(request: HttpRequest) -> HttpResponse:
-    if not secrets.compare_digest(request.headers.get("Authorization", ""), "Bearer " + os.environ["TOKEN"]):
-        return HttpResponse(status=401)
+    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.environ["SYNOD_JOB_SECRET"]):
+        return HttpResponse(status=403)
     time.sleep(2)
     return HttpResponse("done")
 

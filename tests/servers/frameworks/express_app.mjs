@@ -1,14 +1,13 @@
-import { createHash, timingSafeEqual } from "node:crypto";
+import { hash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import express from "express";
 
-const digest = (text = "") => createHash("sha256").update(text).digest();
+const isAgent = (request) =>
+  hash("sha256", request.get("Synod-Secret") ?? "") === hash("sha256", process.env.SYNOD_JOB_SECRET);
 
 express()
   .get("/jobs/report", async (request, response) => {
-    if (!timingSafeEqual(digest(request.get("Authorization")), digest(`Bearer ${process.env.TOKEN}`))) {
-      return response.sendStatus(401);
-    }
+    if (!isAgent(request)) return response.sendStatus(403);
     await sleep(2000);
     response.send("done");
   })

@@ -1,9 +1,8 @@
 import os
 import secrets
 import time
-from typing import Annotated
 
-from fastapi import FastAPI, Header, HTTPException
+from fastapi import FastAPI, HTTPException, Request
 from fastapi.middleware.trustedhost import TrustedHostMiddleware
 
 app = FastAPI()
@@ -11,7 +10,7 @@ app.add_middleware(TrustedHostMiddleware, allowed_hosts=["shop.example.com"])
 
 
 @app.post("/jobs/report")
-def report(authorization: Annotated[str, Header()]) -> None:
-    if not secrets.compare_digest(authorization, "Bearer " + os.environ["TOKEN"]):
-        raise HTTPException(401)
+def report(request: Request) -> None:
+    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.environ["SYNOD_JOB_SECRET"]):
+        raise HTTPException(403)
     time.sleep(2)

@@ -317,7 +317,7 @@ final class WebhookOnApiServerTest {
 
     @Test
     void theMembersAndNotTheTagShowTheReleaseOfAnAgent() {
-        Map.of("old", List.of("sidecar:latest", "0.5.0"), "new", List.of("sidecar:0.5.9", "0.6.0"))
+        Map.of("old", List.of("sidecar:latest", "0.5.0"), "new", List.of("sidecar:0.5.9", "0.11.0"))
                 .forEach((name, it) -> create("CoordinationCluster", name, "{}",
                         Map.of("clusterId", UUID.randomUUID(), "image", it.getFirst(), "members",
                                 List.of(Map.of("name", name + "-0", "role", "Voter", "health", "Healthy",

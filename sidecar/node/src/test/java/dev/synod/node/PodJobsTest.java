@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -339,6 +340,19 @@ final class PodJobsTest {
                 .noneMatch(line -> line.startsWith("Host") || line.startsWith("Connection"));
         assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError())
                 .isEqualTo("HTTP status 403: wrong: ***&#47;$***");
+    }
+
+    @Test
+    void aRunHasTheSecretOfItsPodAndItsErrorDoesNot() throws Exception {
+        String secret = UUID.randomUUID().toString();
+        start("", Map.of(Setting.JOB_SECRET, secret));
+
+        Request run = nextRun();
+        run.answer("HTTP/1.1 403 No\r\n\r\nexpected another one than " + secret);
+
+        assertThat(run.head).contains("Synod-Secret: " + secret);
+        assertThat(awaitOutcome(JobOutcome.JOB_OUTCOME_FAILED).getError())
+                .isEqualTo("HTTP status 403: expected another one than ***");
     }
 
     @Test

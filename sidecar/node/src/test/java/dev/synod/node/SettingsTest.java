@@ -64,6 +64,14 @@ final class SettingsTest {
     }
 
     @Test
+    void theSecretOfJobsIsNoArgumentAndNoErrorRepeatsIt() {
+        refused("--job-secret=sesame").hasMessageContaining("set SYNOD_JOB_SECRET")
+                .hasMessageNotContaining("sesame");
+        assertThatThrownBy(() -> Settings.of(List.of(), Map.of("SYNOD_JOB_SECRET", "sesame\n")))
+                .hasMessageContaining("the end of a line").hasMessageNotContaining("sesame");
+    }
+
+    @Test
     void trailingSpacesAreNotPartOfAValue(@TempDir Path folder) throws Exception {
         Path file =
                 Files.writeString(folder.resolve("synod.properties"), "heartbeat = 50ms \r\nvolume=/data \t");

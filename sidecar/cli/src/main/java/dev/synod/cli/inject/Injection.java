@@ -132,6 +132,11 @@ final class Injection {
         } catch (InjectionException e) {
             throw new CommandException(ExitStatus.USAGE, name + ": " + e.getMessage());
         }
+        if (pod.hasNewJobSecret()) {
+            notes.add("""
+                    %s has got a random SYNOD_JOB_SECRET. Each new one restarts its pods, so keep this \
+                    output, or set the variable yourself: see docs/operate/gitops.md""".formatted(name));
+        }
         boolean changed = !object.toString().equals(before);
         if (hadAgent && changed) {
             notes.add("updated the agent of " + name);

@@ -60,6 +60,25 @@ final class InjectCommandTest {
         assertThat(inject(POD, "--zookeeper", "-1").err()).contains("allowed: 1 to 65535");
     }
 
+    @Test
+    void theSecretOfJobsIsDrawnOnceAndNeverIfTheManifestHasOne() throws IOException {
+        String withJob = POD.replace("{name: p}",
+                "{name: p, annotations: {synod.dev/jobs: '%s'}}"
+                        .formatted("a schedule=@daily port=80 path=/ header=A:${secret:jobs/a}"));
+        Run first = inject(withJob);
+        Run again = inject(first.out());
+        assertThat(first.err()).contains("Pod p has got a random SYNOD_JOB_SECRET");
+        assertThat(again.out()).isEqualTo(first.out());
+        assertThat(again.err()).doesNotContain("SYNOD_JOB_SECRET");
+
+        String own = withJob.replace("{name: DEBUG, value: \"yes\"}",
+                "{name: SYNOD_JOB_SECRET, valueFrom: {secretKeyRef: {name: jobs, key: token}}}");
+        String rendered = inject(own).out();
+        assertThat(inject(own).out()).isEqualTo(rendered);
+        assertThat(map(load(rendered), "spec", "initContainers", 0, "env", 0))
+                .isEqualTo(map(load(own), "spec", "containers", 0, "env", 0));
+    }
+
     private static Map<?, ?> map(Object tree, Object... path) {
         Object at = tree;
         for (Object step : path) {

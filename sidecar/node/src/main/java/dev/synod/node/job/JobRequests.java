@@ -120,8 +120,12 @@ final class JobRequests {
     }
 
     private FullHttpRequest request(String method, String path) {
-        return Exchange.request(method, new HostPort("localhost", job.port()), path, "synod-job",
-                job.headers().stream().map(header -> header.with(secrets)).toList());
+        FullHttpRequest request = Exchange.request(method, new HostPort("localhost", job.port()), path,
+                "synod-job", job.headers().stream().map(header -> header.with(secrets)).toList());
+        if (!settings.text(Setting.JOB_SECRET).isEmpty()) {
+            request.headers().set("Synod-Secret", settings.text(Setting.JOB_SECRET));
+        }
+        return request;
     }
 
     /** One line for the record and the log. */
@@ -145,7 +149,9 @@ final class JobRequests {
      * A response may repeat a header. HTML, JSON and URLs escape some characters, so each part is hidden too.
      */
     private String hidden(String text) {
-        List<String> parts = secrets.values().stream()
+        String ofPod = settings.text(Setting.JOB_SECRET);
+        List<String> parts = Stream.concat(secrets.values().stream(), Stream.of(ofPod))
+                .filter(value -> !value.isEmpty())
                 .flatMap(value -> Stream.concat(Stream.of(value),
                         Stream.of(value.split("\\W+", -1)).filter(part -> part.length() > 3)))
                 .sorted(Comparator.comparingInt(String::length).reversed()).toList();

@@ -34,6 +34,21 @@ public sealed interface Kind {
         }
     }
 
+    /** A value for a header, which no message repeats and no command line contains. */
+    record Secret() implements Kind {
+        @Override
+        public String allowed() {
+            return "printable ASCII characters without spaces";
+        }
+
+        @Override
+        public @Nullable String wrong(String text) {
+            return text.chars().allMatch(each -> each > ' ' && each <= '~')
+                    ? null
+                    : "it contains another character, such as the end of a line";
+        }
+    }
+
     /** A path. */
     record File() implements Kind {
         @Override

@@ -107,6 +107,9 @@ public enum Setting {
     JOBS_NAMESPACE(new Kind.Text(), null, "namespace of --jobs; `default` if empty"),
     JOBS_SECRETS(new Kind.File(), null,
             "folder with a file `NAME/KEY` for each `${secret:NAME/KEY}` in --jobs; read before each run"),
+    JOB_SECRET(new Kind.Secret(), null, """
+            secret that the requests of --jobs have in the header `Synod-Secret`; refused as a flag, which \
+            other users could see; no header if empty"""),
     LISTEN_FINISH(Kind.Address.anywhere(), "0.0.0.0:7406", """
             address at which the preStop hooks of the pod wait for runs; only if one of --jobs has \
             finish-within"""),

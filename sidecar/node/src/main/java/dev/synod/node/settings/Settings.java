@@ -75,6 +75,11 @@ public final class Settings {
             int equals = argument.indexOf('=');
             String flag = equals < 0 ? argument : argument.substring(0, equals);
             Setting setting = flagged(flag);
+            if (setting.kind() instanceof Kind.Secret) {
+                throw new StartException(ExitCode.USAGE,
+                        "%s would show the secret to other users of this machine; set %s instead"
+                                .formatted(flag, setting.variable()));
+            }
             String value;
             if (equals >= 0) {
                 value = argument.substring(equals + 1);
@@ -161,9 +166,10 @@ public final class Settings {
             throws StartException {
         String wrong = isBlankDefault(setting, value) ? null : setting.kind().wrong(value);
         if (wrong != null) {
+            String shown = setting.kind() instanceof Kind.Secret ? "***" : value;
             throw new StartException(ExitCode.USAGE,
                     "%s is \"%s\": %s. Meaning: %s. Allowed: %s"
-                            .formatted(where, value, wrong, setting.description(), setting.kind().allowed()));
+                            .formatted(where, shown, wrong, setting.description(), setting.kind().allowed()));
         }
         values.put(setting, value);
     }

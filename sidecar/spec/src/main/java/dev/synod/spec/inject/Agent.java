@@ -36,10 +36,18 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
         return new Agent(source, image, ports, synodNamespace, resources, arguments, version, other);
     }
 
-    /** The tag counts only if no member reports a version, as for {@code synodctl inject}. */
     boolean isOfRelease(String minor) {
-        String known = version.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : version;
-        return known.startsWith(minor + ".");
+        return knownVersion().startsWith(minor + ".");
+    }
+
+    /** Agents before release 0.11.0 do not. An unknown release is treated as the current one. */
+    boolean sendsJobSecret() {
+        return !knownVersion().matches("0\\.(\\d|10)\\..*");
+    }
+
+    /** The tag counts only if no member reports a version, as for {@code synodctl inject}. */
+    private String knownVersion() {
+        return version.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : version;
     }
 
     /** Returns the same with another image. */

@@ -36,6 +36,7 @@ public final class AgentPod {
     private final Map<String, Object> pod;
     /** Whether the last injection has left a container without a Synod namespace. */
     private boolean lacksNamespace;
+    private boolean hasNewJobSecret;
 
     private AgentPod(Map<String, Object> pod) {
         this.pod = pod;
@@ -61,6 +62,11 @@ public final class AgentPod {
     /** Whether the pod has an agent. */
     public boolean hasAgent() {
         return Fields.named(Fields.list(pod.get("spec"), "initContainers"), AgentContainer.NAME) != null;
+    }
+
+    /** Whether the last injection has drawn a random secret for HTTP jobs, so that it cannot be repeated. */
+    public boolean hasNewJobSecret() {
+        return hasNewJobSecret;
     }
 
     /**
@@ -182,6 +188,7 @@ public final class AgentPod {
         jobs.erase();
         new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
+        hasNewJobSecret = JobSecret.write(applications, sidecar, annotations.hasJobs());
         Optional<String> ofResources = resources.warning(Fields.object(sidecar, "resources"));
         lacksNamespace = withoutNamespace;
         Optional<String> ofNames = withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;

@@ -31,6 +31,7 @@ final class JobsAnnotation {
     private final Agent.Ports ports;
     private final boolean isRepeated;
     private final boolean hasOldAgent;
+    private final boolean sendsSecret;
 
     /**
      * @param agent the container, with all its other fields
@@ -44,6 +45,7 @@ final class JobsAnnotation {
         this.agent = agent;
         this.ports = settings.ports();
         this.hasOldAgent = settings.isOfRelease("0.5");
+        this.sendsSecret = settings.sendsJobSecret();
     }
 
     /** Removes what an earlier {@link #write} has added. */
@@ -56,7 +58,7 @@ final class JobsAnnotation {
         if (arguments.stream().noneMatch(it -> String.valueOf(it).startsWith("--leader-port="))) {
             LeaderInjection.removeResignHook(agent);
         }
-        if (arguments.remove(SECRETS_FLAG + FOLDER)) {
+        if (arguments.removeIf(it -> String.valueOf(it).equals(SECRETS_FLAG + FOLDER))) {
             Fields.list(agent, "volumeMounts").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
             Fields.list(spec, "volumes").removeIf(it -> Fields.text(it, "name").equals(VOLUME));
         }
@@ -80,6 +82,11 @@ final class JobsAnnotation {
         }
         List<String> lines = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
+        if (!sendsSecret) {
+            warnings.add("""
+                    an agent before release 0.11.0 does not send the header Synod-Secret, so an application \
+                    that checks it refuses each run; upgrade the cluster before you add that check""");
+        }
         long finishSeconds = Math.max(0, graceSeconds(spec) - REST_SECONDS);
         List<HttpJob> jobs =
                 parse().stream().map(job -> job.finishingByDefaultWithin(finishSeconds)).toList();

@@ -156,7 +156,7 @@ public final class LeaderInjection {
     static void addResignHook(Map<String, Object> agent, Agent.Ports ports, String annotation)
             throws InjectionException {
         Map<String, Object> hook = Fields.object(agent, "lifecycle", "preStop");
-        if (!hook.isEmpty() && !Fields.list(Fields.object(hook, "exec"), "command").contains(RESIGN)) {
+        if (!hook.isEmpty() && !resigns(hook)) {
             throw new InjectionException("""
                     with the annotation %s, the agent needs its preStop hook to resign; remove your own hook \
                     from the container %s""".formatted(annotation, Fields.text(agent, "name")));
@@ -166,11 +166,16 @@ public final class LeaderInjection {
                 Fields.of("exec", Fields.of("command", List.of(RESIGN, Integer.toString(ports.probes())))));
     }
 
+    /** The values of a manifest are not strings, so only their texts can be compared. */
+    private static boolean resigns(Map<String, Object> hook) {
+        return Fields.list(hook.get("exec"), "command").stream().map(String::valueOf)
+                .anyMatch(RESIGN::equals);
+    }
+
     /** Removes that hook, and returns whether the agent had it. */
     static boolean removeResignHook(Map<String, Object> agent) {
         Map<String, Object> lifecycle = Fields.object(agent, "lifecycle");
-        boolean hadHook =
-                Fields.list(Fields.object(lifecycle, "preStop", "exec"), "command").contains(RESIGN);
+        boolean hadHook = resigns(Fields.object(lifecycle, "preStop"));
         if (hadHook) {
             lifecycle.remove("preStop");
             agent.remove("lifecycle", Map.of());

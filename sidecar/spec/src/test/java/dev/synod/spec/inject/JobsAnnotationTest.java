@@ -48,6 +48,72 @@ final class JobsAnnotationTest {
         assertThat(Fields.object(sidecar(), "lifecycle")).asString().contains("synod-resign");
     }
 
+    private static Object secretOf(Object container) {
+        return Fields.object(Fields.named(Fields.list(container, "env"), "SYNOD_JOB_SECRET"));
+    }
+
+    @Test
+    void allContainersShareASecretWithARandomPartAndTheUidOfTheirPod() throws InjectionException {
+        admit(JOB);
+        Object secret = secretOf(app);
+        Map<String, Object> later = Fields.of("name", "proxy");
+        Fields.object(pod, "spec").put("containers", List.of(later, app));
+
+        admit(JOB);
+
+        assertThat(Fields.text(secret, "value")).matches("[0-9a-f]{32}-\\$\\(SYNOD_JOB_POD_UID\\)");
+        for (Object container : List.of(app, later, sidecar())) {
+            assertThat(Fields.list(container, "env"))
+                    .startsWith(Fields.variable("SYNOD_JOB_POD_UID", "metadata.uid"), secret);
+        }
+    }
+
+    @Test
+    void anotherPodGetsAnotherSecret() throws InjectionException {
+        admit(JOB);
+        Map<String, Object> other = Fields.of("name", "app");
+
+        AgentPod.in(Fields.of("kind", "Pod", "metadata",
+                Fields.of("annotations", Fields.of("synod.dev/jobs", JOB)), "spec",
+                Fields.of("containers", List.of(other)))).orElseThrow().admit(AGENT);
+
+        assertThat(secretOf(other)).isNotEqualTo(secretOf(app)).isNotEqualTo(Map.of());
+    }
+
+    @Test
+    void theAgentFollowsASecretThatTheApplicationSetsItself() throws InjectionException {
+        admit(JOB);
+        for (String key : List.of("first", "second")) {
+            Map<String, Object> own = Fields.of("name", "SYNOD_JOB_SECRET", "valueFrom",
+                    Fields.of("secretKeyRef", Fields.of("name", "jobs", "key", key)));
+            Fields.put(Fields.list(app, "env"), own);
+
+            admit(JOB);
+
+            assertThat(List.of(secretOf(app), secretOf(sidecar()))).containsOnly(own);
+            assertThat(pod.toString()).doesNotContain("SYNOD_JOB_POD_UID");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "$(TOKEN)"})
+    void aSecretThatTheAgentCannotSendIsRefused(String value) {
+        app.put("env", new ArrayList<>(List.of(Fields.of("name", "SYNOD_JOB_SECRET", "value", value))));
+
+        assertThatThrownBy(() -> admit(JOB)).hasMessageContaining("SYNOD_JOB_SECRET is empty or refers");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.9.0, true", "0.10.0-SNAPSHOT, true", "0.11.0, false", "1.0.0, false"})
+    void anAgentThatDoesNotSendTheSecretGetsAWarning(String version, boolean warns)
+            throws InjectionException {
+        annotations.put("synod.dev/jobs", JOB);
+
+        Optional<String> warning = AgentPod.in(pod).orElseThrow().admit(AGENT.withVersion(version));
+
+        assertThat(warning.orElse("").contains("Synod-Secret")).isEqualTo(warns);
+    }
+
     @Test
     void byDefaultARunMayUseTheGracePeriodOfItsPod() throws InjectionException {
         Map<String, Object> spec = Fields.object(pod, "spec");
@@ -81,7 +147,7 @@ final class JobsAnnotationTest {
         annotations.remove("synod.dev/jobs");
         AgentPod.in(pod).orElseThrow().admit(AGENT);
 
-        assertThat(pod.toString()).doesNotContain("jobs", "7406");
+        assertThat(pod.toString()).doesNotContain("jobs", "7406", "SYNOD_JOB");
         assertThat(pod.toString().contains("synod-resign")).isEqualTo(hasGate);
     }
 
