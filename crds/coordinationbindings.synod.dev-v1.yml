@@ -86,7 +86,9 @@ spec:
                   synodNamespace:
                     description: "Synod namespace of the applications, a prefix of\
                       \ all their names. They get it as SYNOD_NAMESPACE. If not set,\
-                      \ status.agentNamespace of the cluster. Cannot be changed."
+                      \ the one that the cluster gives to this team. It gives no rights:\
+                      \ another one needs an access rule of the cluster. Cannot be\
+                      \ changed."
                     maxLength: 63
                     minLength: 1
                     pattern: "^[A-Za-z0-9._-]+$"
@@ -220,7 +222,9 @@ spec:
               conditions:
                 description: "Allowed: the cluster allows this namespace. Ready: pods\
                   \ can use this binding. Degraded, only while it is true: the binding\
-                  \ is ready, but its objects cannot be kept current."
+                  \ is ready, but its objects cannot be kept current. NamesShared,\
+                  \ only while it is true: the team has no Synod namespace of its\
+                  \ own."
                 items:
                   properties:
                     lastTransitionTime:

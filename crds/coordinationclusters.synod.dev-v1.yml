@@ -59,19 +59,21 @@ spec:
                   mode:
                     description: "Enforce: requests that no rule allows are refused.\
                       \ Audit: they are served, and the audit log says that they would\
-                      \ be refused. If not set, Enforce."
+                      \ be refused. Teams stay separate in both modes. If not set,\
+                      \ Enforce."
                     enum:
                     - "Audit"
                     - "Enforce"
                     type: "string"
                   rules:
                     default: []
-                    description: "What clients are allowed to do. Without rules, every\
-                      \ client may do everything. Otherwise, everything that no rule\
-                      \ allows is denied. Changes apply without a restart, except\
-                      \ that adding the first rule and removing the last one restart\
-                      \ the pods one by one. synodctl in the sidecar's container may\
-                      \ always do everything."
+                    description: "What clients are allowed to do. A team always has\
+                      \ its own Synod namespace, and needs a rule for anything else.\
+                      \ Other clients may do everything until the first rule exists.\
+                      \ From then on, each port denies what no rule allows. Changes\
+                      \ apply without a restart, except that adding the first rule\
+                      \ and removing the last one restart the pods one by one. synodctl\
+                      \ in the sidecar's container may always do everything."
                     items:
                       properties:
                         clients:
@@ -163,7 +165,8 @@ spec:
                     type: "array"
                   zookeeper:
                     description: "Rules for ZooKeeper's port. If not set, the port\
-                      \ is open to all containers beside members and to all agents."
+                      \ denies everything once spec.access.rules has a rule. Until\
+                      \ then it is open, except to teams with their own Synod namespace."
                     properties:
                       mode:
                         description: "Enforce or Audit, for this port only. If not\
@@ -252,9 +255,10 @@ spec:
                 properties:
                   allow:
                     default: []
-                    description: "Namespaces that may use this cluster through a CoordinationBinding.\
-                      \ When you remove one, the members refuse its agents and close\
-                      \ their connections. No change restarts a pod."
+                    description: "Namespaces (teams) that may use this cluster through\
+                      \ a CoordinationBinding. When you remove one, the members refuse\
+                      \ its agents and close their connections. No change restarts\
+                      \ a pod."
                     items:
                       properties:
                         name:
@@ -269,6 +273,19 @@ spec:
                           maxLength: 63
                           minLength: 1
                           pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
+                          type: "string"
+                        synodNamespace:
+                          description: "Synod namespace of the team. It may read,\
+                            \ write, hold and break all names there, and otherwise\
+                            \ only what spec.access.rules allow. Entries with the\
+                            \ same value share their names. If not set, the team keeps\
+                            \ what it has, and a new team gets the name of its namespace,\
+                            \ or team.NAME if others use that name. See status.teams.\
+                            \ After a change, the team gets no new pods until all\
+                            \ its pods have stopped."
+                          maxLength: 63
+                          minLength: 1
+                          pattern: "^[A-Za-z0-9._-]+$"
                           type: "string"
                       required:
                       - "namespace"
@@ -1913,6 +1930,23 @@ spec:
                       \ eighth of the size. Metrics have the exact value."
                     type: "string"
                 type: "object"
+              teams:
+                description: "The namespaces of spec.agents.allow that the members\
+                  \ accept."
+                items:
+                  properties:
+                    namespace:
+                      description: "Namespace of Kubernetes."
+                      type: "string"
+                    synodNamespace:
+                      description: "Synod namespace of the team. If not set, it has\
+                        \ none of its own, and the cluster has the condition NamesShared."
+                      type: "string"
+                  required:
+                  - "namespace"
+                  type: "object"
+                maxItems: 256
+                type: "array"
               upgrade:
                 description: "Which data formats the members use, and whether the\
                   \ cluster can go back to its previous release."

@@ -12,25 +12,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Access rules for clients.
  *
- * @param rules each rule allows something; without rules, everything is allowed
+ * @param rules each rule allows something; without rules, only teams are restricted
  * @param mode null for {@link Mode#Enforce}. The definition has no default, because earlier operators do not
  *     know the field
- * @param zookeeper the rules for ZooKeeper's port; null if it is open to all
+ * @param zookeeper the rules for ZooKeeper's port; null if there are none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Access(
         @JsonPropertyDescription("""
-                What clients are allowed to do. Without rules, every client may do everything. Otherwise, \
-                everything that no rule allows is denied. Changes apply without a restart, except that \
+                What clients are allowed to do. A team always has its own Synod namespace, and needs a rule \
+                for anything else. Other clients may do everything until the first rule exists. From then \
+                on, each port denies what no rule allows. Changes apply without a restart, except that \
                 adding the first rule and removing the last one restart the pods one by one. synodctl in \
                 the sidecar's container may always do everything.""") @Default("[]") @Size(
                 max = Access.RULES_MAX) List<Rule> rules,
         @JsonPropertyDescription("""
                 Enforce: requests that no rule allows are refused. Audit: they are served, and the audit \
-                log says that they would be refused. If not set, Enforce.""") @Nullable Mode mode,
+                log says that they would be refused. Teams stay separate in both modes. If not set, \
+                Enforce.""") @Nullable Mode mode,
         @JsonPropertyDescription("""
-                Rules for ZooKeeper's port. If not set, the port is open to all containers beside members \
-                and to all agents.""") @Nullable ZooKeeper zookeeper) {
+                Rules for ZooKeeper's port. If not set, the port denies everything once \
+                spec.access.rules has a rule. Until then it is open, except to teams with their own Synod \
+                namespace.""") @Nullable ZooKeeper zookeeper) {
     /** Maximum number of rules: one for each of 256 allowed namespaces, and 64 more. */
     static final int RULES_MAX = 320;
 

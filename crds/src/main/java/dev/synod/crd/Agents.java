@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Agents(
         @JsonPropertyDescription("""
-                Namespaces that may use this cluster through a CoordinationBinding. When you remove one, the \
-                members refuse its agents and close their connections. No change restarts a \
+                Namespaces (teams) that may use this cluster through a CoordinationBinding. When you remove \
+                one, the members refuse its agents and close their connections. No change restarts a \
                 pod.""") @Default("[]") @Size(max = 256) List<Allowed> allow,
         @JsonProperty("wait") @JsonPropertyDescription("""
                 Default of the annotation synod.dev/wait for new pods with an agent, also through bindings. \
@@ -57,6 +57,8 @@ public record Agents(
      *
      * @param namespace a namespace of Kubernetes
      * @param name the name of its agents; null if it is that of the namespace
+     * @param synodNamespace its own Synod namespace. In a spec, null lets the operator choose. In the list of
+     *     the members, null means that the team has none
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @ValidationRule(
@@ -75,10 +77,24 @@ public record Agents(
             @JsonPropertyDescription("""
                     Name of its agents: they are the client agent:NAME in spec.access.rules. If not set, the \
                     name of the namespace.""") @Pattern(LABEL) @Size(min = 1,
-                    max = 40) @Nullable String name) {
+                    max = 40) @Nullable String name,
+            @JsonPropertyDescription("""
+                    Synod namespace of the team. It may read, write, hold and break all names there, and \
+                    otherwise only what spec.access.rules allow. Entries with the same value share their \
+                    names. If not set, the team keeps what it has, and a new team gets the name of its \
+                    namespace, or team.NAME if others use that name. See status.teams. After a change, the \
+                    team gets no new pods until all its pods have \
+                    stopped.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(min = 1,
+                    max = 63) @Nullable String synodNamespace) {
+        /** An entry without a Synod namespace. */
         public Allowed(@Nullable String namespace, @Nullable String name) {
+            this(namespace, name, null);
+        }
+
+        public Allowed(@Nullable String namespace, @Nullable String name, @Nullable String synodNamespace) {
             this.namespace = namespace == null ? "" : namespace;
             this.name = name;
+            this.synodNamespace = synodNamespace;
         }
 
         /** The name of the agents in access rules. */

@@ -68,7 +68,7 @@ public record CoordinationBindingSpec(
     /**
      * Settings of the agents.
      *
-     * @param synodNamespace the Synod namespace of the applications; null for that of the cluster
+     * @param synodNamespace the Synod namespace of the applications; null for that of the team
      * @param logLevel null for the default
      * @param logFormat null for the default
      * @param resources requests and limits that replace the defaults
@@ -88,7 +88,8 @@ public record CoordinationBindingSpec(
     public record Agent(
             @JsonPropertyDescription("""
                     Synod namespace of the applications, a prefix of all their names. They get it as \
-                    SYNOD_NAMESPACE. If not set, status.agentNamespace of the cluster. Cannot be \
+                    SYNOD_NAMESPACE. If not set, the one that the cluster gives to this team. It gives no \
+                    rights: another one needs an access rule of the cluster. Cannot be \
                     changed.""") @Pattern("^[A-Za-z0-9._-]+$") @Size(min = 1,
                     max = 63) @Nullable String synodNamespace,
             @JsonPropertyDescription("""

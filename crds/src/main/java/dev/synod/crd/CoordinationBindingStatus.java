@@ -25,7 +25,8 @@ public record CoordinationBindingStatus(
                 Generation of the spec to which this status applies.""") @Nullable Long observedGeneration,
         @JsonPropertyDescription("""
                 Allowed: the cluster allows this namespace. Ready: pods can use this binding. Degraded, only \
-                while it is true: the binding is ready, but its objects cannot be kept current.""") @Size(
+                while it is true: the binding is ready, but its objects cannot be kept current. NamesShared, \
+                only while it is true: the team has no Synod namespace of its own.""") @Size(
                 max = 16) List<Condition> conditions,
         @JsonPropertyDescription("""
                 What new pods get. Set only while the binding is ready.""") @Nullable Agent agent) {
@@ -35,6 +36,8 @@ public record CoordinationBindingStatus(
     public static final String READY = "Ready";
     /** The type of the condition that a ready binding has while its objects cannot be written. */
     public static final String DEGRADED = "Degraded";
+    /** The type of the condition of a binding, and of its cluster, while its team is not separate. */
+    public static final String NAMES_SHARED = "NamesShared";
 
     /** The message of a binding whose status no operator has written. */
     static final String UNSEEN = """

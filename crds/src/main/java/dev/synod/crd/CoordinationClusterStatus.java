@@ -7,6 +7,8 @@ import io.fabric8.generator.annotation.Size;
 import io.fabric8.kubernetes.model.annotation.LabelSelector;
 import io.fabric8.kubernetes.model.annotation.StatusReplicas;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkedAt when the operator last confirmed this status, RFC 3339; null before the first pass
  * @param backup null without backups in the spec
  * @param restoreResult null unless a restore has created this cluster
+ * @param teams the namespaces that the members accept; null if there are none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CoordinationClusterStatus(
@@ -66,7 +69,11 @@ public record CoordinationClusterStatus(
         @JsonPropertyDescription("The backups, if spec.backup is set.") @Nullable BackupStatus backup,
         @JsonPropertyDescription("""
                 The backup from which spec.bootstrap.restore has created this cluster, or why it started \
-                empty.""") @Nullable String restoreResult) {
+                empty.""") @Nullable String restoreResult,
+        @JsonPropertyDescription("""
+                The namespaces of spec.agents.allow that the members accept.""") @Size(
+                max = 256) @Nullable List<Team> teams) {
+    /** The status of a cluster without teams. */
     public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
             @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
             @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
@@ -74,6 +81,17 @@ public record CoordinationClusterStatus(
             @Nullable List<Condition> conditions, @Nullable List<Member> members,
             @Nullable String agentNamespace, @Nullable String checkedAt, @Nullable BackupStatus backup,
             @Nullable String restoreResult) {
+        this(observedGeneration, clusterId, image, voters, leader, epoch, observerReplicas, observerSelector,
+                state, upgrade, conditions, members, agentNamespace, checkedAt, backup, restoreResult, null);
+    }
+
+    public CoordinationClusterStatus(@Nullable Long observedGeneration, @Nullable String clusterId,
+            @Nullable String image, @Nullable String voters, @Nullable String leader, @Nullable Integer epoch,
+            @Nullable Integer observerReplicas, @Nullable String observerSelector, @Nullable State state,
+            @Nullable Upgrade upgrade,
+            @Nullable List<Condition> conditions, @Nullable List<Member> members,
+            @Nullable String agentNamespace, @Nullable String checkedAt, @Nullable BackupStatus backup,
+            @Nullable String restoreResult, @Nullable List<Team> teams) {
         this.observedGeneration = observedGeneration;
         this.clusterId = clusterId;
         this.image = image;
@@ -90,14 +108,39 @@ public record CoordinationClusterStatus(
         this.checkedAt = checkedAt;
         this.backup = backup;
         this.restoreResult = restoreResult;
+        this.teams = teams == null || teams.isEmpty() ? null : List.copyOf(teams);
     }
 
     /** Returns the same with another time of the check. */
     public CoordinationClusterStatus withCheckedAt(String time) {
         return new CoordinationClusterStatus(observedGeneration, clusterId, image, voters, leader, epoch,
                 observerReplicas, observerSelector, state, upgrade, conditions, members, agentNamespace,
-                time, backup, restoreResult);
+                time, backup, restoreResult, teams);
     }
+
+    /** The Synod namespaces of the teams that have their own, by their Kubernetes namespaces. */
+    public Map<String, String> separateTeams() {
+        Map<String, String> separate = new TreeMap<>();
+        for (Team team : teams == null ? List.<Team>of() : teams) {
+            if (team.synodNamespace() != null) {
+                separate.put(team.namespace(), team.synodNamespace());
+            }
+        }
+        return separate;
+    }
+
+    /**
+     * A namespace whose agents the members accept.
+     *
+     * @param namespace a namespace of Kubernetes
+     * @param synodNamespace its own Synod namespace; null if it has none
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Team(
+            @JsonPropertyDescription("Namespace of Kubernetes.") @Required String namespace,
+            @JsonPropertyDescription("""
+                    Synod namespace of the team. If not set, it has none of its own, and the cluster has the \
+                    condition NamesShared.""") @Nullable String synodNamespace) {}
 
     /**
      * The size of the replicated state, as quantities.

@@ -98,7 +98,7 @@ final class CrdSchemaTest {
                         "spec.backup.s3.virtualHosted", "spec.backup.s3.kmsKey", "spec.backup.s3.proxy",
                         "spec.sidecar.logLevel", "spec.sidecar.logFormat",
                         "spec.agents", "spec.agents.allow[].namespace", "spec.agents.allow[].name",
-                        "spec.agents.wait");
+                        "spec.agents.allow[].synodNamespace", "spec.agents.wait");
             }
         });
     }

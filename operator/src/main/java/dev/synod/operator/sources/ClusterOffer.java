@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param agentNamespace the Synod namespace for agents; null until it is stored
  * @param versions the releases that members report, by the names of their pods
  * @param tooOld a release of a member that cannot serve bindings; null if there is none
+ * @param separateTeams the Synod namespaces of the teams that have their own, by their Kubernetes namespaces.
+ *     Several teams may have the same one
  */
 public record ClusterOffer(Names names, String uid, String version, int voters, Sidecar.Ports ports,
         Agents allowed, boolean isSetUp, @Nullable String image, @Nullable String agentNamespace,
-        Map<String, String> versions, @Nullable String tooOld) implements Summary {
+        Map<String, String> versions, @Nullable String tooOld,
+        Map<String, String> separateTeams) implements Summary {
     /** The summary of a cluster. */
     public static ClusterOffer of(CoordinationCluster cluster) {
         CoordinationClusterSpec spec = cluster.getSpec();
@@ -44,7 +47,12 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
                 Objects.toString(cluster.getMetadata().getResourceVersion(), ""), spec.voters().replicas(),
                 spec.sidecar().ports(), spec.agents(), status != null && status.clusterId() != null,
                 status == null ? null : status.image(), status == null ? null : status.agentNamespace(),
-                Map.copyOf(versions), tooOld);
+                Map.copyOf(versions), tooOld, status == null ? Map.of() : Map.copyOf(status.separateTeams()));
+    }
+
+    /** The own Synod namespace of the team in a Kubernetes namespace; null if it has none, or is no team. */
+    public @Nullable String synodNamespaceOf(String namespace) {
+        return separateTeams.get(namespace);
     }
 
     /** The key of the cluster with these names. */
@@ -62,7 +70,7 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
 
     @Override
     public int bytes() {
-        return 1_000 + 150 * (allowed.allow().size() + versions.size());
+        return 1_000 + 150 * (allowed.allow().size() + versions.size() + separateTeams.size());
     }
 
     @Override

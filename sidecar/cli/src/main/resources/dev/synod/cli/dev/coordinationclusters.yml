@@ -179,6 +179,11 @@ spec:
                           minLength: 1
                           pattern: "^([a-z0-9][-a-z0-9]*)?[a-z0-9]$"
                           type: "string"
+                        synodNamespace:
+                          maxLength: 63
+                          minLength: 1
+                          pattern: "^[A-Za-z0-9._-]+$"
+                          type: "string"
                       required:
                       - "namespace"
                       type: "object"
