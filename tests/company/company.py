@@ -67,15 +67,12 @@ class Company:
         return name
 
     def spec_of(self, cluster):
-        """The first two clusters are shared, and each of their teams has a rule for its own prefix."""
+        """The first two clusters are shared. Their teams are separate, and one rule lets them share names."""
         spec = {"voters": {"replicas": 1}}
         if cluster in ["platform-0", "platform-1"]:
-            teams = [team for team, of in self.teams.items() if of == cluster]
-            rules = [
-                {"clients": [f"agent:{team}"], "verbs": ["read", "write", "hold"], "prefixes": ["common/", f"{team}/"]}
-                for team in ["default", *teams]
-            ]
-            spec |= {"agents": {"allow": [{"namespace": team} for team in teams]}, "access": {"rules": rules}}
+            allow = [{"namespace": team} for team, of in self.teams.items() if of == cluster]
+            rules = [{"clients": ["*"], "verbs": ["read", "write", "hold"], "namespace": "common"}]
+            spec |= {"agents": {"allow": allow}, "access": {"rules": rules}}
         return spec
 
     def allow(self, cluster):

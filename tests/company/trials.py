@@ -86,6 +86,8 @@ def new_team(company, note):
     company.allow(CLUSTER)
     company.bind(team)
     report(f"a new team{note} gets its first pod", until(lambda: not company.admit(team), "a pod is admitted"), 10)
+    assert company.binding(team)["status"]["agent"]["synodNamespace"] == team, "the new team is not separate"
+    assert not company.members[CLUSTER].is_deleted(), "a new team restarts a member"
     return team
 
 

@@ -19,6 +19,8 @@ public final class Labels {
     public static final String BACKUP = "synod.dev/backup";
     /** Name of the binding to which a Secret or ConfigMap belongs. */
     public static final String BINDING = "synod.dev/binding";
+    /** On the record of the teams, with the cluster's name. It outlives the cluster. */
+    public static final String TEAMS_OF = "synod.dev/teams-of";
 
     private Labels() {}
 }

@@ -113,7 +113,8 @@ final class Running {
         webhook = injection == null
                 ? null
                 : Webhook.start(scope, sources, injection, config.pulling(), config.pod(), clock);
-        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams, webhook != null, clock);
+        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams,
+                new Events(client, clock, config.pod()), webhook != null, clock);
         bindings.start();
         sources.start();
         labels = LeaderLabels.start(scope, config.pod(), this::leads);

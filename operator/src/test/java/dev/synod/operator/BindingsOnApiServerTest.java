@@ -136,7 +136,7 @@ final class BindingsOnApiServerTest {
         assertThat(secret(TEAM, "orders-binding").hasOwnerReferenceFor(binding.get())).isTrue();
         assertThat(client.configMaps().inNamespace(TEAM).withName("orders-binding").require().getData())
                 .containsEntry("SYNOD_MEMBERS", "orders-peers." + PLATFORM + ".svc:7401")
-                .containsEntry("SYNOD_NAMESPACE", "default");
+                .containsEntry("SYNOD_NAMESPACE", TEAM).containsEntry("SYNOD_DEFAULT_NAMESPACE", TEAM);
         assertThat(namespacesInThePolicy("orders")).containsExactly(TEAM);
 
         binding.patch(PatchContext.of(PatchType.JSON_MERGE), """

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -69,6 +70,11 @@ public final class AgentSecrets {
 
         /** The bindings for a cluster that existed at this time; empty if they are not known now. */
         Optional<List<Key>> of(Names cluster, Instant createdUntil);
+
+        /** By team, the Synod namespaces that its bindings ask for; empty if they are not known now. */
+        default Optional<Map<String, Set<String>>> synodNamespaces(Names cluster) {
+            return Optional.of(Map.of());
+        }
 
         /** Notifies the bindings in a namespace that the result of {@link #find} has changed. */
         void follow(Names cluster, String namespace);
@@ -120,6 +126,10 @@ public final class AgentSecrets {
         copies = bindings;
     }
 
+    Copies copies() {
+        return copies;
+    }
+
     /**
      * The certificates of the names in the current rules and in earlier ones, and of allowed namespaces.
      *
@@ -166,6 +176,10 @@ public final class AgentSecrets {
             // The turn of a removed agent ends its problem.
             before.agents().keySet().stream().filter(secret -> !agents.containsKey(secret))
                     .forEach(secret -> turns.changed(new Turn(this, names, secret)));
+            // Another Synod namespace needs no other certificate, so no turn would notify the bindings.
+            Set<Agents.Allowed> unchanged = Set.copyOf(before.desired().agents().allow());
+            desired.agents().allow().stream().filter(team -> !unchanged.contains(team))
+                    .forEach(team -> copies.follow(names, team.namespace()));
         }
         reportUnwritable(now);
     }
@@ -238,6 +252,16 @@ public final class AgentSecrets {
         if (cluster != null && original != null) {
             cluster.progress().has(new Target(original.name(), BindingKeeper.copyOf(binding)), Instant.MIN);
         }
+    }
+
+    /**
+     * The line of a team in the Secret of the members; empty if it has none, or before the first pass.
+     *
+     * @param uid of the cluster
+     */
+    public Optional<Agents.Allowed> accepted(Names names, String uid, String namespace) {
+        return Optional.ofNullable(followed(names, uid))
+                .flatMap(cluster -> cluster.desired().agents().allowed(namespace));
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.synod.operator.act;
 
-import dev.synod.crd.Agents;
 import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
@@ -9,9 +8,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,32 +23,10 @@ final class AllowedAgentsKeeper {
         this.client = client;
     }
 
-    /** See {@link SecretKeeper#withoutNewAgents}. */
-    Agents withoutNew(DesiredObjects desired) {
-        List<Agents.Allowed> asked = desired.agents().allow();
-        if (asked.isEmpty()) {
-            return desired.agents();
-        }
-        Names names = desired.names();
-        Secret stored = read(names, names.memberTls());
-        if (stored == null) {
-            // The list is lost, but only namespaces that were in it have got a certificate.
-            return new Agents(asked.stream()
-                    .filter(entry -> read(names, names.clientIn(entry.namespace())) != null).toList());
-        }
-        Map<String, String> listed = CertificateSecrets.allowedAgents(stored);
-        return new Agents(asked.stream().map(Agents.Allowed::namespace).filter(listed::containsKey)
-                .map(namespace -> new Agents.Allowed(namespace, listed.get(namespace))).toList());
-    }
-
-    private @Nullable Secret read(Names names, String name) {
-        return client.secrets().inNamespace(names.namespace()).withName(name).get();
-    }
-
     /** Does nothing if the Secret is missing, because it is created with the list. */
     void keep(DesiredObjects desired) {
         Names names = desired.names();
-        Secret stored = read(names, names.memberTls());
+        Secret stored = client.secrets().inNamespace(names.namespace()).withName(names.memberTls()).get();
         if (stored == null) {
             return;
         }

@@ -1,19 +1,23 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.CoordinationBinding;
-import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.Labels;
 import dev.synod.operator.api.Key;
+import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.BindingObjects;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.tls.Credentials;
+import dev.synod.spec.inject.AgentPod;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,13 +42,35 @@ public final class BindingKeeper {
     }
 
     /**
-     * Writes what differs, and returns since when the Secret has had its content.
+     * The Synod namespace that a container gets if it starts now; null if there is none.
+     *
+     * @param settings the desired ones
+     * @throws Obstacle if an object with the name belongs to something else
+     */
+    public @Nullable String storedNamespace(CoordinationBinding binding, ConfigMap settings) {
+        ConfigMap stored = own(binding, settings);
+        return stored == null ? null : BindingObjects.synodNamespace(stored);
+    }
+
+    /** Whether a pod with an agent of this binding has not ended yet. A terminating pod may still work. */
+    public boolean hasPods(CoordinationBinding binding) {
+        AtomicBoolean found = new AtomicBoolean();
+        Selection.labelled(client, Pod.class, binding.getMetadata().getNamespace(),
+                Map.of(AgentPod.AGENT_OF, binding.getMetadata().getName())).forEach(pod -> {
+                    String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
+                    if (!"Succeeded".equals(phase) && !"Failed".equals(phase)) {
+                        found.set(true);
+                    }
+                });
+        return found.get();
+    }
+
+    /**
+     * Writes the settings if they differ.
      *
      * @throws Obstacle if an object with the name belongs to something else
      */
-    public Instant keep(CoordinationBinding binding, CoordinationBindingStatus.Agent agent,
-            Credentials issued, Instant now) {
-        ConfigMap settings = BindingObjects.settings(binding, agent);
+    public void keepSettings(CoordinationBinding binding, ConfigMap settings) {
         ConfigMap storedSettings = own(binding, settings);
         if (storedSettings == null) {
             client.resource(settings).create();
@@ -54,6 +80,14 @@ public final class BindingKeeper {
         } else {
             FlaggerExemptions.addIfMissing(client, storedSettings);
         }
+    }
+
+    /**
+     * Writes the certificate if it differs, and returns since when the Secret has had its content.
+     *
+     * @throws Obstacle if an object with the name belongs to something else
+     */
+    public Instant keepSecret(CoordinationBinding binding, Credentials issued, Instant now) {
         Secret secret = CertificateSecrets.copy(binding, issued, now);
         Secret stored = own(binding, secret);
         if (stored == null || !secret.getData().equals(stored.getData())) {

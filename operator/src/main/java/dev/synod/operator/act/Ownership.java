@@ -45,7 +45,7 @@ public final class Ownership {
         }
     }
 
-    private static Obstacle taken(HasMetadata object, String owner) {
+    static Obstacle taken(HasMetadata object, String owner) {
         return new Obstacle(NAME_TAKEN, """
                 %s belongs to %s, and this cluster needs that name: delete or rename it, or recreate the \
                 cluster under another name"""

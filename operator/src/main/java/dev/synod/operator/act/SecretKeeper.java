@@ -1,6 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.Agents;
+import dev.synod.crd.CoordinationClusterStatus.Team;
 import dev.synod.crd.Tls;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.AgentCertificate;
@@ -24,6 +25,8 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -144,9 +147,19 @@ public final class SecretKeeper {
         return keys;
     }
 
-    /** Returns the same with only those namespaces that the members accept already, under the same names. */
-    public DesiredObjects withoutNewAgents(DesiredObjects desired) {
-        return desired.allowing(new AllowedAgentsKeeper(client).withoutNew(desired));
+    /**
+     * The keeper of the teams for one pass. Its result belongs into the input of {@link #keep}.
+     *
+     * @param isCreated whether the cluster has its bootstrap record or its members
+     * @param reported the teams in the status; null if there are none
+     */
+    public TeamKeeper teams(DesiredObjects desired, boolean isCreated, @Nullable List<Team> reported) {
+        return new TeamKeeper(client, desired, isCreated, reported);
+    }
+
+    /** By team, the Synod namespaces that its bindings ask for; empty if they are not known now. */
+    public Optional<Map<String, Set<String>>> boundNamespaces(Names names) {
+        return agents.copies().synodNamespaces(names);
     }
 
     /**

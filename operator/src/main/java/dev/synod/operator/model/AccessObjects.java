@@ -71,6 +71,11 @@ public final class AccessObjects {
         return member.version() != null && member.version().matches("0\\.[12]\\..*");
     }
 
+    /** Whether a version is known to be before 0.11.0, whose members refuse separate teams. */
+    public static boolean lacksSeparateTeams(String version) {
+        return version.matches("0\\.([0-9]|10)\\..*");
+    }
+
     /** Names of the template's containers, including init containers; none without a template. */
     public static List<String> containers(CoordinationClusterSpec spec) {
         return spec.template() == null ? List.of() : containers(spec.template().spec()).toList();

@@ -11,12 +11,16 @@ import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the objects beside a binding. Pods read everything from them, so running agents need neither the
  * operator nor the API server.
  */
 public final class BindingObjects {
+    private static final String NAMESPACE = "SYNOD_NAMESPACE";
+
     private BindingObjects() {}
 
     /** The certificate of the agents, with these encoded files. */
@@ -25,12 +29,27 @@ public final class BindingObjects {
                 .withType(ClusterSecrets.TLS_TYPE).withData(data).build());
     }
 
-    /** The environment variables of the agents and their applications. */
-    public static ConfigMap settings(CoordinationBinding binding, CoordinationBindingStatus.Agent agent) {
-        return Flagger.exempt(new ConfigMapBuilder().withMetadata(meta(binding)).withData(Map.of(
+    /**
+     * The environment variables of the agents and their applications.
+     *
+     * @param isSeparate whether the team has its own Synod namespace. The requests of any other team that
+     *     name none must keep reaching {@code default}
+     */
+    public static ConfigMap settings(CoordinationBinding binding, CoordinationBindingStatus.Agent agent,
+            boolean isSeparate) {
+        Map<String, String> data = new TreeMap<>(Map.of(
                 "SYNOD_CLUSTER_NAME", binding.getSpec().cluster().name(),
                 "SYNOD_MEMBERS", agent.members(),
-                "SYNOD_NAMESPACE", agent.synodNamespace())).build());
+                NAMESPACE, agent.synodNamespace()));
+        if (isSeparate) {
+            data.put("SYNOD_DEFAULT_NAMESPACE", agent.synodNamespace());
+        }
+        return Flagger.exempt(new ConfigMapBuilder().withMetadata(meta(binding)).withData(data).build());
+    }
+
+    /** The Synod namespace in stored settings; null if they have none. */
+    public static @Nullable String synodNamespace(ConfigMap settings) {
+        return settings.getData() == null ? null : settings.getData().get(NAMESPACE);
     }
 
     private static ObjectMeta meta(CoordinationBinding binding) {

@@ -152,19 +152,22 @@ public final class CertificateSecrets {
                 Map.of(WRITTEN, now.truncatedTo(ChronoUnit.SECONDS).toString()));
     }
 
-    /** The Secret of the members with a line for each allowed namespace. */
+    /** The Secret of the members with a line for each team. A separate team has three columns. */
     public static Secret withAllowedAgents(Secret ofMembers, Agents agents) {
         SecretBuilder secret = new SecretBuilder(ofMembers).removeFromData(ALLOWED_AGENTS);
-        String lines = agents.allow().stream().map(entry -> entry.namespace() + " " + entry.agent() + "\n")
+        String lines = agents.allow().stream()
+                .map(team -> team.namespace() + " " + team.agent()
+                        + (team.synodNamespace() == null ? "" : " " + team.synodNamespace()) + "\n")
                 .sorted().collect(Collectors.joining());
         return (lines.isEmpty() ? secret : secret.addToData(ALLOWED_AGENTS, encoded(lines))).build();
     }
 
-    /** The namespaces that the Secret of the members lists, each with the name of its agents. */
-    public static Map<String, String> allowedAgents(Secret ofMembers) {
-        Map<String, String> allowed = new TreeMap<>();
-        text(ofMembers, ALLOWED_AGENTS).lines().map(line -> line.split(" ", 2))
-                .filter(words -> words.length == 2).forEach(words -> allowed.put(words[0], words[1]));
+    /** The teams that the Secret of the members lists, by their Kubernetes namespaces. */
+    public static Map<String, Agents.Allowed> allowedAgents(Secret ofMembers) {
+        Map<String, Agents.Allowed> allowed = new TreeMap<>();
+        text(ofMembers, ALLOWED_AGENTS).lines().map(line -> line.split(" ", 3))
+                .filter(words -> words.length >= 2).forEach(words -> allowed.put(words[0],
+                        new Agents.Allowed(words[0], words[1], words.length == 3 ? words[2] : null)));
         return allowed;
     }
 

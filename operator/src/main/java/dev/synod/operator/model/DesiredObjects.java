@@ -35,7 +35,7 @@ import java.util.TreeMap;
  * @param noted size in bytes of the state for which members need memory, as recorded for the cluster; empty
  *     before the cluster is created, and then the spec counts
  * @param settings the settings of the operator
- * @param agents the namespaces that get certificates and that the members accept
+ * @param agents the namespaces that get certificates and that the members accept; see {@link Teams}
  * @param headroom whether the default memory limit leaves a tenth free; not before release 0.4.0
  */
 public record DesiredObjects(

@@ -104,6 +104,11 @@ public record Names(String cluster, String namespace) {
         return cluster + "-synod-namespace";
     }
 
+    /** The ConfigMap with the Synod namespace of each team. */
+    public String teams() {
+        return cluster + "-synod-teams";
+    }
+
     /** An object in a dry run, which is never stored. */
     public String dryRun() {
         return cluster + "-synod-dry-run";

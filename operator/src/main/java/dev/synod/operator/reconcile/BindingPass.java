@@ -16,10 +16,13 @@ import dev.synod.operator.api.BoundedJson;
 import dev.synod.operator.api.Key;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.UnreadableObjects;
+import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.queue.Task.Outcome;
+import dev.synod.operator.sources.AgentImage;
 import dev.synod.operator.sources.ClusterOffer;
 import dev.synod.operator.sources.Sources;
 import dev.synod.operator.status.PassResult;
+import dev.synod.operator.status.TeamReport;
 import dev.synod.operator.tls.Credentials;
 import dev.synod.operator.tls.StageProgress;
 import dev.synod.spec.inject.Agent.Resources;
@@ -116,8 +119,10 @@ final class BindingPass {
             return new Result(null, new Outcome.Again(WAIT));
         }
         Credentials issued = found.credentials();
+        Agents.Allowed line =
+                tools.secrets().accepted(cluster.names(), cluster.uid(), namespace).orElse(null);
         String shared = cluster.agentNamespace();
-        if (issued == null || shared == null || cluster.image() == null) {
+        if (issued == null || line == null || shared == null || cluster.image() == null) {
             if (found.isRead()) {
                 tools.secrets().skip(cluster.names(), Key.of(binding));
             }
@@ -127,15 +132,32 @@ final class BindingPass {
                                     ? "if this stays, the conditions of the cluster say why"
                                     : found.problem()));
         }
-        return copy(allowed, agent(cluster, entry, shared), issued, found);
+        String own = line.synodNamespace();
+        AgentImage image = tools.sources().image(cluster);
+        // For a moment after an upgrade, new pods would still get an agent of the previous release.
+        String older = cluster.withoutSeparateTeams().orElse(served() == null ? image.release() : "");
+        if (own != null && AccessObjects.lacksSeparateTeams(older)) {
+            tools.secrets().skip(cluster.names(), Key.of(binding));
+            return waiting(allowed, "ClusterTooOld", """
+                    members of the cluster %s have the version %s, but a team with its own Synod namespace \
+                    needs 0.11.0 or later: ask the owners of the cluster to upgrade it"""
+                    .formatted(named, older));
+        }
+        Agent agent = agent(cluster, entry, image, own == null ? shared : own);
+        return copy(allowed, agent, new BindingSettings(tools.keeper(), binding, cluster, entry, own), issued,
+                found);
     }
 
-    private Result copy(Condition allowed, Agent agent, Credentials issued, AgentSecrets.Found found) {
+    private Result copy(Condition allowed, Agent agent, BindingSettings settings, Credentials issued,
+            AgentSecrets.Found found) {
         // A binding that is being deleted counts as served: the garbage collector deletes its objects.
         boolean isDeleted = binding.isMarkedForDeletion();
         StageProgress stage = found.stage();
+        BindingSettings.Refusal refusal;
         try {
-            Instant written = isDeleted ? Instant.MIN : tools.keeper().keep(binding, agent, issued, now);
+            refusal = isDeleted ? null : settings.keep(agent);
+            // Also after a refusal, because running pods still need their certificate renewed.
+            Instant written = isDeleted ? Instant.MIN : tools.keeper().keepSecret(binding, issued, now);
             if (stage != null) {
                 stage.has(new StageProgress.Target(agent.name(), BindingKeeper.copyOf(Key.of(binding))),
                         written);
@@ -147,10 +169,14 @@ final class BindingPass {
             if (stage != null) {
                 stage.failed(agent.name());
             }
-            return failed(allowed, e);
+            return failed(allowed, settings, e);
         }
         if (isDeleted) {
             return new Result(null, new Outcome.Done());
+        }
+        if (refusal != null) {
+            return new Result(status(allowed, Truth.False, refusal.reason(), refusal.message(), null),
+                    new Outcome.Again(refusal.endsByItself() ? WAIT : AgentSecrets.CHECK_TEAM));
         }
         Instant failingSince = found.failingSince();
         Outcome next = new Outcome.Again(failingSince == null ? AgentSecrets.CHECK_TEAM : LASTING);
@@ -160,24 +186,35 @@ final class BindingPass {
             return new Result(status(allowed, Truth.False, "InvalidSpec",
                     "spec.agent.resources: " + e.getMessage(), null), next);
         }
-        CoordinationBindingStatus ready = status(allowed, Truth.True, "Ready", usage(), agent);
+        CoordinationBindingStatus ready = ready(allowed, settings, agent);
         boolean lasts = failingSince != null && !now.isBefore(failingSince.plus(LASTING));
         return new Result(lasts ? degraded(ready, "ClusterPending", found.problem()) : ready, next);
+    }
+
+    private CoordinationBindingStatus ready(Condition allowed, BindingSettings settings, Agent agent) {
+        CoordinationBindingStatus ready = status(allowed, Truth.True, "Ready", usage(), agent);
+        return settings.isSeparate() ? ready : with(ready, sharing(agent));
+    }
+
+    private Condition sharing(Agent agent) {
+        return condition(CoordinationBindingStatus.NAMES_SHARED, Truth.True, TeamReport.REASON, """
+                the Synod namespace %s is not reserved for this team, so its locks, jobs and values can be \
+                those of other teams: ask the owners of the cluster %s to set synodNamespace for this team, \
+                as docs/operate/many-teams.md describes""".formatted(agent.synodNamespace(), named));
     }
 
     /**
      * After a refusal, new pods would lack an object or get an outdated one. After any other failure, a
      * binding that is ready stays so, because its objects are most likely still there.
      */
-    private Result failed(Condition allowed, RuntimeException failure) {
+    private Result failed(Condition allowed, BindingSettings settings, RuntimeException failure) {
         PassResult.Failed failed = ExpectedFailures.of(failure).orElseThrow();
         boolean isRefusal = !(failure instanceof KubernetesClientException answer)
                 || (ExpectedFailures.isRefusal(answer) && !ExpectedFailures.isMissingRight(answer));
         Agent served = served();
         return new Result(isRefusal || served == null
                 ? status(allowed, Truth.False, failed.reason(), failed.message(), null)
-                : degraded(status(allowed, Truth.True, "Ready", usage(), served), failed.reason(),
-                        failed.message()),
+                : degraded(ready(allowed, settings, served), failed.reason(), failed.message()),
                 new Outcome.Failed(failed.message()));
     }
 
@@ -198,11 +235,10 @@ final class BindingPass {
                 inject --binding %s, or set webhook.enabled=true in its chart""".formatted(name);
     }
 
-    private Agent agent(ClusterOffer cluster, Agents.Allowed entry, String sharedNamespace) {
+    private Agent agent(ClusterOffer cluster, Agents.Allowed entry, AgentImage image, String ofTeam) {
         Sidecar.Ports ports = cluster.ports();
-        return new Agent(entry.agent(), tools.sources().image(cluster).image(),
-                cluster.names().members(ports.peers()),
-                Objects.requireNonNullElse(binding.getSpec().agent().synodNamespace(), sharedNamespace),
+        return new Agent(entry.agent(), image.image(), cluster.names().members(ports.peers()),
+                Objects.requireNonNullElse(binding.getSpec().agent().synodNamespace(), ofTeam),
                 new CoordinationBindingStatus.Ports(ports.api(), ports.http(), ports.probes(),
                         ports.zookeeper()),
                 cluster.allowed().podWait());
@@ -218,11 +254,14 @@ final class BindingPass {
     }
 
     private CoordinationBindingStatus degraded(CoordinationBindingStatus ready, String reason, String cause) {
-        Condition degraded = condition(CoordinationBindingStatus.DEGRADED, Truth.True, reason,
+        return with(ready, condition(CoordinationBindingStatus.DEGRADED, Truth.True, reason,
                 "the certificate of the agents cannot be kept current, and the operator tries again: "
-                        + cause);
+                        + cause));
+    }
+
+    private static CoordinationBindingStatus with(CoordinationBindingStatus ready, Condition added) {
         return new CoordinationBindingStatus(ready.observedGeneration(),
-                Stream.concat(ready.conditions().stream(), Stream.of(degraded)).toList(), ready.agent());
+                Stream.concat(ready.conditions().stream(), Stream.of(added)).toList(), ready.agent());
     }
 
     private CoordinationBindingStatus status(Condition allowed, Truth ready, String reason, String message,

@@ -22,9 +22,12 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +48,7 @@ public final class Bindings implements AgentSecrets.Copies {
     private final Sources sources;
     private final Turns turns;
     private final BindingPass.Tools tools;
+    private final Events events;
     private final InstantSource clock;
 
     /**
@@ -52,13 +56,14 @@ public final class Bindings implements AgentSecrets.Copies {
      *
      * @param hasWebhook whether the label gives a pod its agent
      */
-    public Bindings(Watched.Scope scope, Sources sources, AgentSecrets secrets, Turns turns,
+    public Bindings(Watched.Scope scope, Sources sources, AgentSecrets secrets, Turns turns, Events events,
             boolean hasWebhook, InstantSource clock) {
         this.scope = scope;
         this.client = ApiClients.withoutRetries(scope.client());
         this.sources = sources;
         this.turns = turns;
         this.tools = new BindingPass.Tools(new BindingKeeper(client), secrets, sources, hasWebhook);
+        this.events = events;
         this.clock = clock;
     }
 
@@ -82,7 +87,8 @@ public final class Bindings implements AgentSecrets.Copies {
 
     private void clusterChanged(Key key, @Nullable ClusterOffer before, @Nullable ClusterOffer after) {
         boolean servesAlike = before != null && after != null && before.servesLike(after);
-        if (servesAlike && allowed(before).equals(allowed(after))) {
+        if (servesAlike && allowed(before).equals(allowed(after))
+                && granted(before).equals(granted(after))) {
             return;
         }
         bindingsOf(new Names(key.name(), key.namespace())).forEach(binding -> {
@@ -92,7 +98,8 @@ public final class Bindings implements AgentSecrets.Copies {
             boolean isKnownAsReady = before == null && entry.isPresent() && binding.getValue().isInUse();
             if (!entry.equals(allowed(before).allowed(namespace)) && !isKnownAsReady) {
                 turns.changed(new Turn(this, binding.getKey()));
-            } else if (entry.isPresent() && !servesAlike) {
+            } else if (entry.isPresent() && (!servesAlike || (before != null && after != null
+                    && !before.grantedTo(entry.get()).equals(after.grantedTo(entry.get()))))) {
                 ask(binding);
             }
         });
@@ -100,6 +107,10 @@ public final class Bindings implements AgentSecrets.Copies {
 
     private static Agents allowed(@Nullable ClusterOffer cluster) {
         return cluster == null ? Agents.DEFAULT : cluster.allowed();
+    }
+
+    private static Map<String, Set<String>> granted(@Nullable ClusterOffer cluster) {
+        return cluster == null ? Map.of() : cluster.granted();
     }
 
     /** A team that cannot start pods goes first. */
@@ -127,6 +138,18 @@ public final class Bindings implements AgentSecrets.Copies {
                 ? Optional.of(bindingsOf(cluster).filter(it -> !it.getValue().created().isAfter(createdUntil))
                         .map(Map.Entry::getKey).toList())
                 : Optional.empty();
+    }
+
+    @Override
+    public Optional<Map<String, Set<String>>> synodNamespaces(Names cluster) {
+        if (!sources.bindings().problem().isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, Set<String>> byTeam = new HashMap<>();
+        bindingsOf(cluster).forEach(binding -> Optional.ofNullable(binding.getValue().synodNamespace())
+                .ifPresent(asked -> byTeam.computeIfAbsent(binding.getKey().namespace(), _ -> new HashSet<>())
+                        .add(asked)));
+        return Optional.of(byTeam);
     }
 
     /**
@@ -176,11 +199,14 @@ public final class Bindings implements AgentSecrets.Copies {
                 ? pass.run(cluster(ClusterOffer.key(stored.cluster())))
                 : pass.unwatched();
         CoordinationBindingStatus status = result.status();
-        if (status != null && !status.equals(binding.getStatus())) {
+        CoordinationBindingStatus before = binding.getStatus();
+        if (status != null && !status.equals(before)) {
             binding.setStatus(status);
             binding.getMetadata().getAdditionalProperties().clear(); // the API server would warn about them
             client.resource(binding).updateStatus();
             LOG.info("{}: binding: {}", key, status.problem());
+            events.warnIfNew(binding, CoordinationBindingStatus.NAMES_SHARED,
+                    before == null ? List.of() : before.conditions(), status.conditions());
         }
         return result.next();
     }

@@ -1,5 +1,6 @@
 package dev.synod.operator.reconcile;
 
+import dev.synod.crd.CoordinationBindingStatus;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.act.AgentSecretKeeper;
@@ -34,6 +35,7 @@ import dev.synod.operator.queue.Turns;
 import dev.synod.operator.status.FaultTolerance;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
+import dev.synod.operator.status.TeamReport;
 import dev.synod.operator.status.Waiting;
 import dev.synod.operator.tls.MemberCertificates;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -273,7 +275,8 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                         "an error in the operator, which tries again: " + e + "; its log has the details"),
                 new TreeMap<>(), null, before(cluster).map(CoordinationClusterStatus::backup)
                         .map(it -> ObservedBackups.unknown(DesiredReader.backupRequest(cluster), ""))
-                        .orElse(null)));
+                        .orElse(null),
+                null));
         return status.equals(cluster.getStatus())
                 ? ErrorStatusUpdateControl.noStatusUpdate()
                 : ErrorStatusUpdateControl.patchStatus(withStatus(cluster, status));
@@ -304,7 +307,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
         CoordinationClusterStatus status = definition.fitting(
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
-                        .with(result.backups()).waited(waited)
+                        .with(result.backups()).accepting(result.teams()).waited(waited)
                         .located(objects == null ? Map.of() : nodes.locations(objects.pods(), now))
                         .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);
@@ -367,6 +370,11 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 .ifPresent(warning -> events.warning(cluster, "TooLittleCpu", "Check", warning));
         AgentNamespace.warning(cluster.getSpec().sidecar(), status.agentNamespace())
                 .ifPresent(warning -> events.warning(cluster, "NamespacesDiffer", "Check", warning));
+        events.warnIfNew(cluster, CoordinationBindingStatus.NAMES_SHARED,
+                before(cluster).map(CoordinationClusterStatus::conditions).orElse(List.of()),
+                status.conditions());
+        Optional.ofNullable(result.teams()).flatMap(TeamReport::notInSpec)
+                .ifPresent(warning -> events.warning(cluster, "NamespaceNotInSpec", "Check", warning));
         Names names = Names.of(cluster);
         tools.reader().priority().warning(names)
                 .ifPresent(warning -> events.warning(cluster, "PriorityClassRefused", "Check", warning));

@@ -1,12 +1,17 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.crd.CoordinationClusterStatus.Member;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.SecretKeeper;
+import dev.synod.operator.act.TeamKeeper;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.TeamChoice;
+import dev.synod.operator.model.Teams;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.Slot;
@@ -35,11 +40,12 @@ final class DependentResources {
      * @param keys the certificate with which the operator reaches members; null if there is none
      * @param authorities the signers of members' own certificates; null if this pass issues none
      * @param agentNamespace the Synod namespace for agents; null if it was not written
+     * @param teams those in the Secret of the members; null if it was not written
      * @param failures of all writes, in order
      */
     record Kept(
             SecretKeeper.@Nullable Keys keys, @Nullable Authorities authorities,
-            @Nullable String agentNamespace, List<RuntimeException> failures) {
+            @Nullable String agentNamespace, @Nullable Teams teams, List<RuntimeException> failures) {
         /** The first failure that is not a conflict; null if there is none. */
         @Nullable
         RuntimeException failure() {
@@ -76,18 +82,16 @@ final class DependentResources {
             }
         }
         if (objects == null || !read.usable()) {
-            return new Kept(null, null, null, List.copyOf(failures));
+            return new Kept(null, null, null, null, List.copyOf(failures));
         }
         String agentNamespace = read.mayChange() ? attempt(() -> keepObjects(objects)) : null;
         boolean renews = read.mayChange() || mustLast(objects);
-        // A new team would have all rights at a member that does not have the rules of the spec yet.
-        boolean addsAgents = agentNamespace != null
-                && !AccessObjects.isIgnored(desired.spec(), objects.memberPods(desired.names()));
-        SecretKeeper.Keys renewed = renews ? attempt(() -> keepSecrets(addsAgents)) : null;
+        Teams teams = renews ? keepTeams(objects, agentNamespace) : null;
+        SecretKeeper.Keys renewed = teams == null ? null : attempt(() -> keepSecrets(teams));
         SecretKeeper.Keys keys =
                 renewed == null ? attempt(() -> tools.secrets().read(desired.names())) : renewed;
         return new Kept(keys, renews ? tools.secrets().authorities(desired.names()) : null, agentNamespace,
-                List.copyOf(failures));
+                renewed == null ? null : teams, List.copyOf(failures));
     }
 
     /** Returns the Synod namespace for agents. */
@@ -98,8 +102,30 @@ final class DependentResources {
                 cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
     }
 
-    private SecretKeeper.Keys keepSecrets(boolean addsAgents) {
-        return tools.secrets().keep(addsAgents ? desired : tools.secrets().withoutNewAgents(desired),
+    /**
+     * Returns null if the teams are not known.
+     *
+     * @param shared the Synod namespace for agents; null if the spec is not applied, so no team is added
+     */
+    private @Nullable Teams keepTeams(ObservedObjects objects, @Nullable String shared) {
+        CoordinationClusterStatus status = cluster.getStatus();
+        TeamKeeper keeper = tools.secrets().teams(desired,
+                objects.bootstrap() != null || objects.voters() != null,
+                status == null ? null : status.teams());
+        Teams kept = attempt(() -> keeper.keep(shared == null ? null : situation(objects, shared)));
+        return kept == null ? attempt(keeper::withoutNew) : kept;
+    }
+
+    private TeamChoice.Situation situation(ObservedObjects objects, String shared) {
+        List<Member> members = cluster.getStatus() == null ? List.of() : cluster.getStatus().members();
+        boolean allSeparate = !members.isEmpty() && members.stream()
+                .allMatch(it -> it.version() != null && !AccessObjects.lacksSeparateTeams(it.version()));
+        return new TeamChoice.Situation(shared, tools.secrets().boundNamespaces(desired.names()).orElse(null),
+                allSeparate, !AccessObjects.isIgnored(desired.spec(), objects.memberPods(desired.names())));
+    }
+
+    private SecretKeeper.Keys keepSecrets(Teams teams) {
+        return tools.secrets().keep(desired.allowing(teams.accepted()),
                 read.mayChange() ? DesiredReader.renewal(cluster) : "", this::unproven);
     }
 

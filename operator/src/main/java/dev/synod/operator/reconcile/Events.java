@@ -1,6 +1,7 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus.Condition;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.PodNames;
 import dev.synod.operator.status.LastingProblems;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,6 +68,14 @@ public final class Events {
         ObjectMeta meta = object.getMetadata();
         String key = String.join("\n", meta.getUid(), String.valueOf(meta.getGeneration()), reason, action);
         send(object, "Warning", reason, action, problems.textOf(key, note, clock.instant()));
+    }
+
+    /** Reports a condition once, when it has become true. Its type is the reason of the event. */
+    void warnIfNew(HasMetadata object, String type, List<Condition> before, List<Condition> after) {
+        if (before.stream().noneMatch(it -> it.isTrue(type))) {
+            after.stream().filter(it -> it.isTrue(type))
+                    .forEach(it -> warning(object, type, "Check", it.message()));
+        }
     }
 
     private void send(HasMetadata object, String type, String reason, String action, String note) {

@@ -19,6 +19,7 @@ import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.model.PodNames;
+import dev.synod.operator.model.Teams;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
@@ -101,11 +102,12 @@ final class Pass {
      * @param silent why members did not respond
      * @param agentNamespace the Synod namespace for agents; null if this pass did not get that far
      * @param backups null if the cluster has no objects for backups, and needs none
+     * @param teams those that the members accept; null if this pass did not get that far
      */
     record Result(
             DesiredObjects desiredObjects, @Nullable ObservedObjects objects, Optional<Observed> observed,
             PassResult outcome, SortedMap<Slot, String> silent, @Nullable String agentNamespace,
-            @Nullable ObservedBackups backups) {}
+            @Nullable ObservedBackups backups, @Nullable Teams teams) {}
 
     /**
      * The state of the objects and the members.
@@ -140,7 +142,7 @@ final class Pass {
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
         return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
                 withProblems(outcome), seen.silent(), kept.agentNamespace(),
-                keepBackups(read, seen, decided));
+                keepBackups(read, seen, decided), kept.teams());
     }
 
     /** A failure is only reported, because a cluster must keep working without backups. */

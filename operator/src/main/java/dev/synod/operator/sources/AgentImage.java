@@ -29,6 +29,12 @@ public record AgentImage(String image, Map<String, Set<String>> versions) {
         return reported.size() == 1 ? reported.iterator().next() : "";
     }
 
+    /** The release of {@link #image}, as members or else as its tag show it. */
+    public String release() {
+        String reported = version(image);
+        return reported.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : reported;
+    }
+
     /** Reads the bootstrap record, and during a rollout also the pods. */
     static AgentImage read(KubernetesClient client, ClusterOffer cluster, String desired) {
         Names names = cluster.names();

@@ -1,5 +1,6 @@
 package dev.synod.operator.sources;
 
+import dev.synod.crd.Access;
 import dev.synod.crd.Agents;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
@@ -9,10 +10,14 @@ import dev.synod.operator.api.Key;
 import dev.synod.operator.api.Summary;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.Names;
+import dev.synod.spec.AccessRule;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +31,14 @@ import org.jspecify.annotations.Nullable;
  * @param tooOld a release of a member that cannot serve bindings; null if there is none
  * @param separateTeams the Synod namespaces of the teams that have their own, by their Kubernetes namespaces.
  *     Several teams may have the same one
+ * @param granted by the clients of teams in the access rules, the Synod namespaces that rules name for them
  */
 public record ClusterOffer(Names names, String uid, String version, int voters, Sidecar.Ports ports,
         Agents allowed, boolean isSetUp, @Nullable String image, @Nullable String agentNamespace,
         Map<String, String> versions, @Nullable String tooOld,
-        Map<String, String> separateTeams) implements Summary {
+        Map<String, String> separateTeams, Map<String, Set<String>> granted) implements Summary {
+    private static final String ALL = "*";
+
     /** The summary of a cluster. */
     public static ClusterOffer of(CoordinationCluster cluster) {
         CoordinationClusterSpec spec = cluster.getSpec();
@@ -47,7 +55,37 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
                 Objects.toString(cluster.getMetadata().getResourceVersion(), ""), spec.voters().replicas(),
                 spec.sidecar().ports(), spec.agents(), status != null && status.clusterId() != null,
                 status == null ? null : status.image(), status == null ? null : status.agentNamespace(),
-                Map.copyOf(versions), tooOld, status == null ? Map.of() : Map.copyOf(status.separateTeams()));
+                Map.copyOf(versions), tooOld, status == null ? Map.of() : Map.copyOf(status.separateTeams()),
+                granted(spec));
+    }
+
+    private static Map<String, Set<String>> granted(CoordinationClusterSpec spec) {
+        Set<String> ofTeams = new HashSet<>(List.of(ALL));
+        spec.agents().allow().forEach(entry -> ofTeams.add(AccessRule.AGENT + entry.agent()));
+        Map<String, Set<String>> granted = new HashMap<>();
+        for (Access.Rule rule : spec.access().rules()) {
+            rule.clients().stream().filter(ofTeams::contains).forEach(
+                    client -> granted.computeIfAbsent(client, _ -> new HashSet<>()).add(rule.namespace()));
+        }
+        return granted;
+    }
+
+    /** Whether a rule gives a team something in a Synod namespace. */
+    public boolean grants(Agents.Allowed entry, String synodNamespace) {
+        Set<String> named = grantedTo(entry);
+        return named.contains(synodNamespace) || named.contains(ALL);
+    }
+
+    /** The Synod namespaces in the rules for a team, with {@code *} for all. */
+    public Set<String> grantedTo(Agents.Allowed entry) {
+        Set<String> named = new HashSet<>(granted.getOrDefault(ALL, Set.of()));
+        named.addAll(granted.getOrDefault(AccessRule.AGENT + entry.agent(), Set.of()));
+        return named;
+    }
+
+    /** The release of a member that refuses separate teams; empty if none is known. */
+    public Optional<String> withoutSeparateTeams() {
+        return versions.values().stream().filter(AccessObjects::lacksSeparateTeams).sorted().findFirst();
     }
 
     /** The own Synod namespace of the team in a Kubernetes namespace; null if it has none, or is no team. */
@@ -65,12 +103,14 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
         return uid.equals(other.uid) && ports.equals(other.ports) && Objects.equals(image, other.image)
                 && Objects.equals(agentNamespace, other.agentNamespace)
                 && Objects.equals(allowed.podWait(), other.allowed.podWait())
-                && Objects.equals(tooOld, other.tooOld);
+                && Objects.equals(tooOld, other.tooOld)
+                && withoutSeparateTeams().equals(other.withoutSeparateTeams());
     }
 
     @Override
     public int bytes() {
-        return 1_000 + 150 * (allowed.allow().size() + versions.size() + separateTeams.size());
+        return 1_000 + 150 * (allowed.allow().size() + versions.size() + separateTeams.size()
+                + granted.values().stream().mapToInt(Set::size).sum());
     }
 
     @Override

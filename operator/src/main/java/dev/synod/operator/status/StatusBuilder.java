@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationClusterStatus.Role;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.PodNames;
+import dev.synod.operator.model.Teams;
 import dev.synod.operator.observe.Location;
 import dev.synod.operator.observe.ObjectReader;
 import dev.synod.operator.observe.ObservedBackups;
@@ -63,6 +64,7 @@ public final class StatusBuilder {
     private final Instant now;
     private Map<String, Location> locations = Map.of();
     private @Nullable BackupReport backups;
+    private @Nullable Teams teams;
     private Duration waited = Duration.ZERO;
 
     /**
@@ -86,6 +88,12 @@ public final class StatusBuilder {
         backups = observed == null
                 ? null
                 : new BackupReport(observed, before.map(CoordinationClusterStatus::backup).orElse(null));
+        return this;
+    }
+
+    /** Adds the teams that the members accept. With null, the status keeps the previous ones. */
+    public StatusBuilder accepting(@Nullable Teams accepted) {
+        teams = accepted;
         return this;
     }
 
@@ -158,6 +166,7 @@ public final class StatusBuilder {
             conditions.add(condition(BackupReport.TYPE, backups.fresh(desired.spec(),
                     before.map(CoordinationClusterStatus::conditions).orElse(List.of()), now)));
         }
+        TeamReport.sharing(teams, before).ifPresent(it -> conditions.add(condition(TeamReport.TYPE, it)));
         return new CoordinationClusterStatus(
                 generation,
                 latch == null
@@ -181,7 +190,8 @@ public final class StatusBuilder {
                         : agentNamespace,
                 before.map(CoordinationClusterStatus::checkedAt).orElse(null),
                 backups == null ? null : backups.status(),
-                restoreResult(latch, observed.map(Observed::recoveryJob).orElse(null)));
+                restoreResult(latch, observed.map(Observed::recoveryJob).orElse(null)),
+                TeamReport.teams(teams, before));
     }
 
     /** The result outlasts its Job, but not the cluster that a recovery replaces. */

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a binding in the namespace billing gets from the cluster shop/orders. */
@@ -49,6 +51,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class BindingPassTest {
     private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
     private static final String OF_BINDING = "/api/v1/namespaces/billing/secrets/locks-binding";
+    private static final String SETTINGS_OF_BINDING = "/api/v1/namespaces/billing/configmaps/locks-binding";
+    private static final String SEPARATE = "{namespace: billing, synodNamespace: bills}";
 
     private final ScriptedApi api = new ScriptedApi();
     private final CoordinationBinding binding = Serialization.unmarshal("""
@@ -75,7 +79,7 @@ final class BindingPassTest {
 
     /** The cluster, after its own pass has written its Secrets. */
     private CoordinationCluster kept(String allow) {
-        CoordinationCluster cluster = cluster(allow, "0.3.0");
+        CoordinationCluster cluster = cluster(allow, "0.11.0");
         keepers = Keepers.of(api.client, () -> now);
         keepers.keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS), "");
         return cluster;
@@ -117,6 +121,104 @@ final class BindingPassTest {
                 .containsExactly("urn:synod:role:agent:billing", "urn:synod:client:bills");
         assertThat(listOfMembers()).isEqualTo("billing bills\n");
         assertThat(status.problem()).isEqualTo("pods get an agent with the label synod.dev/inject: locks");
+    }
+
+    private Map<String, String> variables() {
+        return api.client.configMaps().inNamespace("billing").withName("locks-binding").require().getData();
+    }
+
+    /** Stores the status of a pass, and returns the reason of its condition Ready. */
+    private String reasonAfterPass(CoordinationCluster cluster) {
+        binding.setStatus(pass(cluster));
+        return binding.getStatus().conditions().get(1).reason();
+    }
+
+    private void asksFor(String synodNamespace) {
+        binding.setSpec(new CoordinationBindingSpec(binding.getSpec().cluster(),
+                new CoordinationBindingSpec.Agent(synodNamespace, null, null, null)));
+    }
+
+    private void hasPod(String phase) {
+        api.has("/api/v1/namespaces/billing/pods/app", new PodBuilder().withNewMetadata().withName("app")
+                .withNamespace("billing").addToLabels("synod.dev/agent-of", "locks").endMetadata()
+                .withNewStatus().withPhase(phase).endStatus().build());
+    }
+
+    @Test
+    void aSeparateTeamGetsItsSynodNamespaceAlsoForRequestsThatNameNone() {
+        assertThat(pass(kept(SEPARATE)).conditions()).extracting(CoordinationClusterStatus.Condition::type)
+                .containsExactly("Allowed", "Ready");
+        assertThat(variables()).containsEntry("SYNOD_NAMESPACE", "bills")
+                .containsEntry("SYNOD_DEFAULT_NAMESPACE", "bills");
+        assertThat(listOfMembers()).isEqualTo("billing billing bills\n");
+    }
+
+    @Test
+    void anyOtherTeamKeepsItsVariablesAndIsReadyWithACondition() {
+        assertThat(reasonAfterPass(kept("{namespace: billing}"))).isEqualTo("Ready");
+        assertThat(binding.getStatus().conditions().getLast()).matches(it -> it.isTrue("NamesShared"));
+        assertThat(variables()).containsOnlyKeys("SYNOD_CLUSTER_NAME", "SYNOD_MEMBERS", "SYNOD_NAMESPACE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agent:billing, x, Ready", "*, x, Ready", "agent:billing, *, Ready",
+        "agent:other, x, NamespaceNotAllowed", "agent:billing, z, NamespaceNotAllowed"})
+    void aBindingGetsAnotherSynodNamespaceOnlyWithARule(String client, String namespace, String reason) {
+        CoordinationCluster cluster = kept(SEPARATE);
+        cluster.setSpec(Clusters.spec("""
+                agents: {allow: [%s]}
+                access: {rules: [{clients: ['%s'], verbs: [read], namespace: '%s'}]}"""
+                .formatted(SEPARATE, client, namespace)));
+        asksFor("x");
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo(reason);
+        assertThat(api.stored().containsKey(SETTINGS_OF_BINDING)).isEqualTo(reason.equals("Ready"));
+    }
+
+    @Test
+    void aSeparateTeamWaitsWhileAMemberIsOlderAndAnyOtherDoesNot() {
+        kept(SEPARATE);
+        assertThat(reasonAfterPass(cluster(SEPARATE, "0.10.0"))).isEqualTo("ClusterTooOld");
+        kept("{namespace: billing}");
+        assertThat(reasonAfterPass(cluster("{namespace: billing}", "0.10.0"))).isEqualTo("Ready");
+    }
+
+    @Test
+    void anotherSynodNamespaceAppliesOnlyWhenThePodsHaveEnded() {
+        reasonAfterPass(kept("{namespace: billing}"));
+        CoordinationCluster changed = kept(SEPARATE);
+        assertThat(reasonAfterPass(changed)).as("a pod may just be admitted").isEqualTo("NamespaceChanged");
+        hasPod("Running");
+        assertThat(reasonAfterPass(changed)).isEqualTo("NamespaceChanged");
+        assertThat(variables()).as("for a container that restarts")
+                .containsEntry("SYNOD_NAMESPACE", "shared");
+        api.has(SETTINGS_OF_BINDING, null);
+        assertThat(reasonAfterPass(changed)).isEqualTo("NamespaceChanged");
+
+        hasPod("Succeeded");
+        assertThat(reasonAfterPass(changed)).isEqualTo("Ready");
+        assertThat(variables()).containsEntry("SYNOD_NAMESPACE", "bills");
+    }
+
+    @Test
+    void aTeamThatGetsTheSynodNamespaceOfItsBindingKeepsRunning() {
+        asksFor("bills");
+        reasonAfterPass(kept("{namespace: billing}"));
+        hasPod("Running");
+
+        assertThat(reasonAfterPass(kept(SEPARATE))).isEqualTo("Ready");
+        assertThat(variables()).containsEntry("SYNOD_DEFAULT_NAMESPACE", "bills");
+    }
+
+    @Test
+    void aClusterThatHasForgottenATeamDoesNotHideItsValuesSilently() {
+        reasonAfterPass(kept("{namespace: billing}"));
+        reasonAfterPass(kept(""));
+        kept(SEPARATE);
+
+        assertThat(reasonAfterPass(cluster("{namespace: billing}", "0.11.0")))
+                .isEqualTo("NamespaceNotConfirmed");
+        assertThat(variables()).containsEntry("SYNOD_NAMESPACE", "shared");
     }
 
     @Test
@@ -274,7 +376,7 @@ final class BindingPassTest {
         binding.setStatus(pass(cluster));
         var written = api.stored();
         assertThat(api.removeAnnotation("flagger.app/config-tracking", "disabled"))
-                .contains(OF_BINDING, "/api/v1/namespaces/billing/configmaps/locks-binding");
+                .contains(OF_BINDING, SETTINGS_OF_BINDING);
 
         api.answers("PUT", 403, 403);
         assertThat(pass(cluster)).as("a refusal does not degrade it").isEqualTo(binding.getStatus());

@@ -1,0 +1,120 @@
+package dev.synod.operator.act;
+
+import dev.synod.crd.Agents.Allowed;
+import dev.synod.crd.CoordinationClusterStatus.Team;
+import dev.synod.operator.model.CertificateSecrets;
+import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.Names;
+import dev.synod.operator.model.TeamChoice;
+import dev.synod.operator.model.TeamRecord;
+import dev.synod.operator.model.Teams;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out which teams the members of a cluster are to accept, and records their Synod namespaces before the
+ * members get them. A team that the record lacks is looked up in the Secret of the members, and then in the
+ * status. A cluster without teams costs no request. An instance serves one pass.
+ */
+public final class TeamKeeper {
+    private final KubernetesClient client;
+    private final DesiredObjects desired;
+    private final Names names;
+    private final boolean isCreated;
+    private final @Nullable List<Team> reported;
+
+    TeamKeeper(KubernetesClient client, DesiredObjects desired, boolean isCreated,
+            @Nullable List<Team> reported) {
+        this.client = client;
+        this.desired = desired;
+        this.names = desired.names();
+        this.isCreated = isCreated;
+        this.reported = reported;
+    }
+
+    /**
+     * Decides, and writes the record.
+     *
+     * @param situation null if teams may only be removed
+     * @throws Obstacle if the name of the record belongs to something else
+     */
+    public Teams keep(TeamChoice.@Nullable Situation situation) {
+        if (desired.spec().agents().allow().isEmpty()) {
+            return Teams.of(List.of());
+        }
+        ConfigMap stored = record();
+        Map<String, Allowed> listed = listedInSecret().orElseGet(() -> listedBeforeLoss(stored));
+        Map<String, Optional<String>> known = known(stored, listed);
+        Teams teams = situation == null
+                ? remaining(listed)
+                : TeamChoice.of(desired.spec(), situation, listed, known);
+        ConfigMap wanted = TeamRecord.configMap(names, stored, teams, known);
+        if (stored == null) {
+            client.resource(wanted).create();
+        } else if (!wanted.getData().equals(stored.getData())) {
+            client.resource(wanted).update(); // with the version that was read, so only one operator chooses
+        }
+        return teams;
+    }
+
+    /** Only removes teams, and writes nothing. A record that cannot be written must not delay a removal. */
+    public Teams withoutNew() {
+        return remaining(listedInSecret().orElseGet(() -> listedBeforeLoss(record())));
+    }
+
+    private Teams remaining(Map<String, Allowed> listed) {
+        return Teams.of(desired.spec().agents().allow().stream().map(entry -> listed.get(entry.namespace()))
+                .filter(Objects::nonNull).toList());
+    }
+
+    private Map<String, Optional<String>> known(@Nullable ConfigMap stored, Map<String, Allowed> listed) {
+        Map<String, Optional<String>> known = TeamRecord.read(stored);
+        listed.forEach((team, line) -> known.putIfAbsent(team, Optional.ofNullable(line.synodNamespace())));
+        for (Team team : reported == null ? List.<Team>of() : reported) {
+            known.putIfAbsent(team.namespace(), Optional.ofNullable(team.synodNamespace()));
+        }
+        return known;
+    }
+
+    private Optional<Map<String, Allowed>> listedInSecret() {
+        Optional<Secret> stored = Optional.ofNullable(secret(names.memberTls()));
+        stored.ifPresent(secret -> Ownership.check(desired, secret));
+        return stored.map(CertificateSecrets::allowedAgents);
+    }
+
+    /**
+     * Only namespaces that were in the lost list have got a certificate. If neither a record nor the status
+     * has any team, the list was that of release 0.10.0.
+     */
+    private Map<String, Allowed> listedBeforeLoss(@Nullable ConfigMap stored) {
+        Map<String, Optional<String>> known = known(stored, Map.of());
+        Map<String, Allowed> listed = new TreeMap<>();
+        for (Allowed entry : isCreated ? desired.spec().agents().allow() : List.<Allowed>of()) {
+            String team = entry.namespace();
+            if ((known.isEmpty() || known.containsKey(team)) && secret(names.clientIn(team)) != null) {
+                listed.put(team, new Allowed(team, entry.agent(),
+                        known.getOrDefault(team, Optional.empty()).orElse(null)));
+            }
+        }
+        return listed;
+    }
+
+    private @Nullable ConfigMap record() {
+        ConfigMap stored = client.configMaps().inNamespace(names.namespace()).withName(names.teams()).get();
+        if (stored != null && !TeamRecord.isOf(names, stored)) {
+            throw Ownership.taken(stored, "something else");
+        }
+        return stored;
+    }
+
+    private @Nullable Secret secret(String name) {
+        return client.secrets().inNamespace(names.namespace()).withName(name).get();
+    }
+}

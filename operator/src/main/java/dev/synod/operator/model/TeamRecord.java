@@ -1,0 +1,68 @@
+package dev.synod.operator.model;
+
+import dev.synod.crd.Labels;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ConfigMap that remembers the Synod namespace of each team, also of a removed one. It has a line
+ * {@code NAMESPACE SYNOD-NAMESPACE} for a separate team, and {@code NAMESPACE} for any other.
+ *
+ * <p>The values of a team outlive the cluster, on volumes and in backups. So the ConfigMap has no owner, and
+ * none of the labels by which a restore leaves out the objects of the operator, or Argo CD prunes them.
+ */
+public final class TeamRecord {
+    /** About 512 KiB with the longest names. The teams that were removed first are forgotten first. */
+    static final int TEAMS_MAX = 4_096;
+
+    private static final String FIELD = "teams";
+    private static final Pattern LINE = Pattern.compile("([-a-z0-9]{1,63})(?: ([A-Za-z0-9._-]{1,63}))?");
+
+    private TeamRecord() {}
+
+    /** Whether a ConfigMap is the record of this cluster, or of an earlier one with its name. */
+    public static boolean isOf(Names names, ConfigMap stored) {
+        Map<String, String> labels = stored.getMetadata().getLabels();
+        return labels != null && names.cluster().equals(labels.get(Labels.TEAMS_OF));
+    }
+
+    /** A new map of the teams in the stored order, each with its own Synod namespace if it has one. */
+    public static Map<String, Optional<String>> read(@Nullable ConfigMap stored) {
+        Map<String, Optional<String>> teams = new LinkedHashMap<>();
+        if (stored != null && stored.getData() != null) {
+            stored.getData().getOrDefault(FIELD, "").lines().map(line -> LINE.matcher(line.strip()))
+                    .filter(Matcher::matches)
+                    .forEach(line -> teams.put(line.group(1), Optional.ofNullable(line.group(2))));
+        }
+        return teams;
+    }
+
+    /**
+     * The desired ConfigMap, with all that others have added to the existing one.
+     *
+     * @param earlier all teams that were known before
+     */
+    public static ConfigMap configMap(Names names, @Nullable ConfigMap stored, Teams current,
+            Map<String, Optional<String>> earlier) {
+        Map<String, Optional<String>> teams = new LinkedHashMap<>();
+        current.accepted().allow()
+                .forEach(team -> teams.put(team.namespace(), Optional.ofNullable(team.synodNamespace())));
+        earlier.forEach(teams::putIfAbsent);
+        String lines = teams.entrySet().stream().limit(TEAMS_MAX)
+                .map(team -> team.getKey() + team.getValue().map(own -> " " + own).orElse("") + "\n")
+                .collect(Collectors.joining());
+        ConfigMapBuilder record = stored != null
+                ? new ConfigMapBuilder(stored)
+                : new ConfigMapBuilder().withNewMetadata().withName(names.teams())
+                        .withNamespace(names.namespace()).addToLabels(Labels.TEAMS_OF, names.cluster())
+                        .endMetadata();
+        return record.addToData(FIELD, lines).build();
+    }
+}

@@ -1,0 +1,69 @@
+package dev.synod.operator.status;
+
+import dev.synod.crd.Agents.Allowed;
+import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.CoordinationClusterStatus;
+import dev.synod.crd.CoordinationClusterStatus.Team;
+import dev.synod.crd.CoordinationClusterStatus.Truth;
+import dev.synod.operator.model.Teams;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the teams of a cluster, and those that share names without having asked for it. */
+public final class TeamReport {
+    /** The reason of the condition NamesShared, for a cluster and for a binding. */
+    public static final String REASON = "NoOwnNamespace";
+
+    static final String TYPE = CoordinationBindingStatus.NAMES_SHARED;
+
+    private static final int NAMED_MAX = 10;
+
+    private TeamReport() {}
+
+    /** @param teams null if this pass did not get that far, and then the previous status counts */
+    static @Nullable List<Team> teams(@Nullable Teams teams, Optional<CoordinationClusterStatus> before) {
+        return teams == null
+                ? before.map(CoordinationClusterStatus::teams).orElse(null)
+                : teams.accepted().allow().stream().map(it -> new Team(it.namespace(), it.synodNamespace()))
+                        .toList();
+    }
+
+    /** The condition NamesShared; empty if all teams are separate. */
+    static Optional<Fact> sharing(@Nullable Teams teams, Optional<CoordinationClusterStatus> before) {
+        if (teams == null) {
+            return before.stream().flatMap(status -> status.conditions().stream())
+                    .filter(it -> it.isTrue(TYPE)).findFirst()
+                    .map(it -> new Fact(Truth.True, it.reason(), it.message()));
+        }
+        List<String> sharing = teams.accepted().allow().stream().filter(it -> it.synodNamespace() == null)
+                .map(Allowed::namespace).toList();
+        if (sharing.isEmpty()) {
+            return Optional.empty();
+        }
+        String message = """
+                these teams have no Synod namespace of their own, so their locks, jobs and values can be \
+                those of other teams: %s. Set synodNamespace in their entries of spec.agents.allow, as \
+                docs/operate/many-teams.md describes""".formatted(named(sharing, ", "));
+        return Optional.of(new Fact(Truth.True, REASON,
+                teams.delays().isEmpty() ? message : message + "; " + named(teams.delays(), "; ")));
+    }
+
+    /** Names the teams that would lose their values if only the manifest and a backup were left. */
+    public static Optional<String> notInSpec(Teams teams) {
+        List<String> values =
+                teams.notInSpec().stream().map(it -> it.synodNamespace() + " for " + it.namespace()).toList();
+        return values.isEmpty()
+                ? Optional.empty()
+                : Optional.of("""
+                        a cluster that is restored from this spec alone would give some teams another Synod \
+                        namespace. Set spec.agents.allow[].synodNamespace to %s"""
+                        .formatted(named(values, ", ")));
+    }
+
+    private static String named(List<String> all, String separator) {
+        String rest = all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more" : "";
+        return all.stream().limit(NAMED_MAX).collect(Collectors.joining(separator, "", rest));
+    }
+}
