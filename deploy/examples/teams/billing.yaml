@@ -37,8 +37,8 @@ spec:
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT
-          # Increments the number common/stock under the lock of that name, and holds the lock for two seconds.
-          command: [synodctl, demo, common/stock, --work=2s, --every=100ms]
+          # Increments the shared number @common/stock under the lock of that name, which it holds for two seconds.
+          command: [synodctl, demo, "@common/stock", --work=2s, --every=100ms]
           resources:
             requests:
               cpu: 50m

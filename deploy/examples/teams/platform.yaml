@@ -18,5 +18,4 @@ spec:
       - namespace: shipping
   access:
     rules:
-      - {clients: ["agent:billing"], verbs: [read, write, hold], prefixes: [common/, billing/]}
-      - {clients: ["agent:shipping"], verbs: [read, write, hold], prefixes: [common/, shipping/]}
+      - {clients: ["agent:billing", "agent:shipping"], verbs: [read, write, hold], namespace: common}

@@ -1,5 +1,4 @@
-# A Deployment whose replicas share a scheduled job (docs/use/jobs.md). It needs platform.yaml and billing.yaml. The
-# rule for the prefix billing/ also covers the job.
+# A Deployment whose replicas share a scheduled job (docs/use/jobs.md). It needs platform.yaml and billing.yaml.
 #
 #   kubectl -n billing logs -l app=report -c app --prefix
 #   kubectl -n billing exec deployment/report -c app -- synodctl job show billing/report
