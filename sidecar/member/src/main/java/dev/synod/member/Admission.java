@@ -159,7 +159,7 @@ final class Admission {
             case END -> bytes <= state.bytesMax() && memory <= memoryMax;
             case FIRST_CLAIM -> used <= 1;
             case OTHER -> used <= 1
-                    && reasonAgainstNamespace(growth, (long) (memory / used), LOCK_SHARES_MAX) == null;
+                    && reasonAgainstShares(growth, (long) (memory / used), LOCK_SHARES_MAX) == null;
         };
     }
 
@@ -192,9 +192,7 @@ final class Admission {
         boolean nearlyFull = isNearlyFull(bytes, state.historyBytes(), bytesMax)
                 || isNearlyFull(memory, state.historyMemoryBytes(), memoryMax);
         int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
-        return nearlyFull && !growth.namespace().isEmpty()
-                ? reasonAgainstNamespace(growth, (long) (memory / used), sharesMax)
-                : null;
+        return nearlyFull ? reasonAgainstShares(growth, (long) (memory / used), sharesMax) : null;
     }
 
     /**
@@ -217,9 +215,19 @@ final class Admission {
                 size of the state""".formatted(state.memoryBytes(), memoryMax);
     }
 
-    private @Nullable String reasonAgainstNamespace(Growth growth, long max, int sharesMax) {
+    private @Nullable String reasonAgainstShares(Growth growth, long max, int sharesMax) {
+        for (String namespace : growth.namespaces()) {
+            String reason = reasonAgainstShare(namespace, growth, max, sharesMax);
+            if (reason != null) {
+                return reason;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String reasonAgainstShare(String namespace, Growth growth, long max, int sharesMax) {
         StateMachine state = context.state();
-        long own = state.memoryBytesOf(growth.namespace());
+        long own = state.memoryBytesOf(namespace);
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
         long share = max / Math.min(namespaces, sharesMax);
         if (namespaces == 1 || own + growth.memoryBytes() <= share) {
@@ -228,7 +236,7 @@ final class Admission {
         return """
                 the state is nearly full, and namespace "%s" takes %s bytes of memory; each of %s namespaces \
                 may have %s; delete values or unused jobs in any namespace, or raise the size of the state"""
-                .formatted(growth.namespace(), own, namespaces, share);
+                .formatted(namespace, own, namespaces, share);
     }
 
     private static long limitFor(Growth growth, long whole) {

@@ -142,6 +142,22 @@ final class AdmissionTest {
     }
 
     @Test
+    void aNamespaceWithSpaceDoesNotAdmitThePutsOfAnotherInTheSameCommit() {
+        write("modest/a", SMALL);
+        fill("greedy", 1, 100_000);
+        var greedy = new Operation.Put("greedy/more", Bytes.of(new byte[100_000]));
+        var modest = new Operation.Put("modest/b", Bytes.EMPTY);
+        var read = new Operation.Range(KeyRange.of("greedy/none"), 1, true);
+
+        assertThat(List.of(Command.Commit.of(Request.NONE, greedy, modest),
+                new Command.Commit(Request.NONE, List.of(), List.of(modest), List.of(greedy), List.of())))
+                .allSatisfy(commit -> assertThat(node.reply(commit)).isInstanceOfSatisfying(
+                        Reply.Refused.class, refused -> assertThat(refused.text()).contains("\"greedy\"")));
+        assertThat(node.reply(Command.Commit.of(Request.NONE, modest, read)))
+                .isInstanceOf(Reply.Committed.class);
+    }
+
+    @Test
     void historyDoesNotKeepANamespaceOutAfterItHasDeletedValues() {
         write("modest/a", SMALL);
         fill("greedy", 1, 100_000);

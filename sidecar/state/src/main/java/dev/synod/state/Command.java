@@ -90,7 +90,7 @@ public sealed interface Command extends Decoded, Fields.Listed {
 
         @Override
         public Growth growth(Quota quota) {
-            return new Growth(Request.NONE, "", Growth.Kind.KEEPS_ALIVE,
+            return new Growth(Request.NONE, List.of(), Growth.Kind.KEEPS_ALIVE,
                     Footprint.ofSession(new Session(0, 0, identity, labels, secretHash, 0, 0)));
         }
     }

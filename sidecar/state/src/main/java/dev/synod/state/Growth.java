@@ -1,20 +1,23 @@
 package dev.synod.state;
 
+import java.util.List;
+
 /**
  * An estimate of the memory that a command would add to the state, made before it is applied; see
  * {@link StateMachine#growthOf}.
  *
  * @param request the request of the client, which identifies a repeated command
- * @param namespace the namespace of its locks, elections or values; empty if there is none
+ * @param namespaces the namespaces whose shares must have space for it
  * @param kind which limit applies to the command
  * @param memoryBytes upper limit of the memory; 0 for a command that adds nothing, or that its store checks
  */
-public record Growth(Request request, String namespace, Kind kind, long memoryBytes) {
+public record Growth(Request request, List<String> namespaces, Kind kind, long memoryBytes) {
     /** The growth of a command that adds nothing, or that was carried out before. */
-    public static final Growth NONE = new Growth(Request.NONE, "", Kind.KEEPS_ALIVE, 0);
+    public static final Growth NONE = new Growth(Request.NONE, List.of(), Kind.KEEPS_ALIVE, 0);
 
     /** The growth of a command of the kind {@link Kind#CHECKED_BY_STORE}. */
-    public static final Growth CHECKED_BY_STORE = new Growth(Request.NONE, "", Kind.CHECKED_BY_STORE, 0);
+    public static final Growth CHECKED_BY_STORE =
+            new Growth(Request.NONE, List.of(), Kind.CHECKED_BY_STORE, 0);
 
     /** Which limit applies to a command. */
     public enum Kind {

@@ -1,6 +1,8 @@
 package dev.synod.state;
 
 import dev.synod.bytes.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +65,7 @@ final class Quota {
     static Growth ofClaim(Request request, String name, String owner, Bytes value) {
         long bytes = Footprint.ofClaim(name, new Claimant(request.session(), owner), value.length());
         var kind = value.length() <= PROCLAIMED_BYTES_SMALL ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
-        return new Growth(request, Footprint.namespaceOf(name), kind,
+        return new Growth(request, namespacesOf(List.of(name)), kind,
                 bytes + Footprint.ofReply(KeptReply.DIGEST_BYTES + OUTCOME_BYTES));
     }
 
@@ -73,18 +75,40 @@ final class Quota {
         if (!grows(commit.success()) && !grows(commit.failure())) {
             return null;
         }
-        String namespace = "";
-        for (Operation operation : commit.success().isEmpty() ? commit.failure() : commit.success()) {
-            namespace = Footprint.namespaceOf(switch (operation) {
-                case Operation.Put o -> o.key();
-                case Operation.Delete o -> o.range().from();
-                case Operation.Range o -> o.range().from();
-            });
-        }
         boolean remembered = commit.request().isRemembered();
         long bytes = Math.max(ofBranch(commit.success(), remembered), ofBranch(commit.failure(), remembered));
         var kind = GroupNames.storesReplica(commit) ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
-        return new Growth(commit.request(), namespace, kind, bytes);
+        return new Growth(commit.request(), namespacesOf(chargedKeys(commit)), kind, bytes);
+    }
+
+    /**
+     * The keys of all puts, or of all reads if there is no put. A commit may use several namespaces, and one
+     * with space must not admit a put into another.
+     */
+    private static List<String> chargedKeys(Command.Commit commit) {
+        List<String> puts = new ArrayList<>();
+        List<String> reads = new ArrayList<>();
+        for (List<Operation> branch : List.of(commit.success(), commit.failure())) {
+            for (Operation operation : branch) {
+                if (operation instanceof Operation.Put put) {
+                    puts.add(put.key());
+                } else if (operation instanceof Operation.Range read) {
+                    reads.add(read.range().from());
+                }
+            }
+        }
+        return puts.isEmpty() ? reads : puts;
+    }
+
+    private static List<String> namespacesOf(List<String> names) {
+        List<String> namespaces = new ArrayList<>(1);
+        for (String name : names) {
+            String namespace = Footprint.namespaceOf(name);
+            if (!namespace.isEmpty() && !namespaces.contains(namespace)) {
+                namespaces.add(namespace);
+            }
+        }
+        return namespaces;
     }
 
     JobStep jobStepOf(Command command) {
