@@ -112,7 +112,7 @@ func (k *Cache) Values() (map[string]Value, error) {
 
 // Get returns one of [Cache.Values], or [ErrNotFound].
 func (k *Cache) Get(key string) (Value, error) {
-	if !strings.HasPrefix(key, k.prefix) {
+	if !strings.HasPrefix(key, k.prefix) || k.prefix == "" && strings.HasPrefix(key, "@") {
 		return Value{}, invalid("the key %s is not in the cache of %s; pass the whole key, with its prefix", key, k.prefix)
 	}
 	values, err := k.Values()

@@ -779,8 +779,8 @@ type HoldRequest_Hold_ShardOf struct {
 }
 
 type HoldRequest_Hold_Locks struct {
-	// A set of locks. The sidecar acquires them in the order of their names, and grants the hold when it has all. If
-	// one is lost later, it sends stop, and keeps the others until the drop. Send it only if opened has announced
+	// A set of locks. The sidecar acquires them in the order of NAMESPACE/NAME, and grants the hold when it has all.
+	// If one is lost later, it sends stop, and keeps the others until the drop. Send it only if opened has announced
 	// lock_sets.
 	Locks *HoldRequest_LockSet `protobuf:"bytes,13,opt,name=locks,proto3,oneof"`
 }

@@ -1497,7 +1497,8 @@ type AttachSessionResponse_ClaimLost struct {
 	Kind ClaimKind `protobuf:"varint,1,opt,name=kind,proto3,enum=synod.coordination.v1.ClaimKind" json:"kind,omitempty"`
 	// The namespace of its name.
 	Namespace string `protobuf:"bytes,2,opt,name=namespace,proto3" json:"namespace,omitempty"`
-	// The name of the lock or election.
+	// The name of the lock or election within that namespace. It never begins with "@NAMESPACE/", also if the request
+	// did, so compare both fields.
 	Name string `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`
 	// The owner or candidate within the session.
 	OwnerId string `protobuf:"bytes,4,opt,name=owner_id,json=ownerId,proto3" json:"owner_id,omitempty"`

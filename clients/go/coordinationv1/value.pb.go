@@ -729,7 +729,7 @@ func (*ValueEvent_Put) isValueEvent_Event() {}
 
 func (*ValueEvent_Deletion_) isValueEvent_Event() {}
 
-// The keys between two bounds.
+// The keys between two bounds. If one begins with "@NAMESPACE/", the other must begin with the same text.
 type KeyRange_Bounds struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The first key that may be in the range; empty for no lower bound.

@@ -73,6 +73,7 @@ export class Cache {
   get(key) {
     readOptions("cache.get", undefined, arguments[1]);
     check(toName("key", key).startsWith(this.#prefix), `the key is "${key}"; this cache has only keys that begin with "${this.#prefix}"`);
+    check(this.#prefix !== "" || !key.startsWith("@"), `the key is "${key}"; this cache has only keys without @NAMESPACE/`);
     return this.values.get(key);
   }
 

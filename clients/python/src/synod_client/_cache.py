@@ -57,6 +57,7 @@ class Cache(ProcessBound):
         """Returns the value of a key under the prefix, or None. To read several keys of one revision, use `values`."""
         text = f"the key {key!r:.80} is not under the prefix {self._prefix!r} of this cache; use the whole key"
         require(checked_key(key).startswith(self._prefix), text)
+        require(bool(self._prefix) or not key.startswith("@"), text)
         return self.values.get(key)
 
     def close(self) -> None:

@@ -78,7 +78,7 @@ public final class Cache implements AutoCloseable {
      * @throws IllegalArgumentException if the key does not begin with the prefix
      */
     public Optional<KeyValue> get(String key) {
-        if (!key.startsWith(prefix)) {
+        if (!key.startsWith(prefix) || (prefix.isEmpty() && key.startsWith("@"))) {
             throw new IllegalArgumentException(
                     "the key \"%s\" is not in the cache of \"%s\"; pass the whole key".formatted(key,
                             prefix));

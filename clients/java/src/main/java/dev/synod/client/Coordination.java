@@ -139,7 +139,8 @@ public final class Coordination implements AutoCloseable {
     /**
      * Returns the lock with the given name, without acquiring it.
      *
-     * @param name ASCII letters, digits and {@code ._/-}; at most 256 characters together with the namespace
+     * @param name ASCII letters, digits and {@code ._/-}; at most 256 characters together with the namespace.
+     *     Like other names, it may begin with {@code @NAMESPACE/} for another Synod namespace
      */
     public NamedLock lock(String name) {
         return new NamedLock(this, Names.checked("lock", name, client.namespace()));
@@ -499,7 +500,7 @@ public final class Coordination implements AutoCloseable {
                         "the namespace (SYNOD_NAMESPACE) is \"%s\"; it must be one name without a /"
                                 .formatted(namespace));
             }
-            Names.checked("namespace", namespace, "");
+            Names.checked("namespace", namespace);
             List<Supplier<ManagedChannel>> endpoints = connections();
             AgentStartup agent = Objects.requireNonNullElseGet(startup,
                     () -> channel == null ? AgentStartup.of(endpoint, "SYNOD_ENDPOINT") : AgentStartup.OVER);

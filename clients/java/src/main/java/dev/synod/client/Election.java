@@ -29,7 +29,7 @@ public final class Election {
      *     have one candidate of each name
      */
     public Candidate candidate(String candidate) {
-        return new Candidate(coordination, name, Names.checked("candidate", candidate, ""), Value.EMPTY);
+        return new Candidate(coordination, name, Names.checked("candidate", candidate), Value.EMPTY);
     }
 
     /** Returns the leader. The read is linearizable. */
@@ -86,7 +86,7 @@ public final class Election {
      * @throws CoordinationException CANDIDATE_NOT_FOUND if the election has no candidate of that name
      */
     public FencingToken transferTo(String candidate) {
-        String target = Names.checked("candidate", candidate, "");
+        String target = Names.checked("candidate", candidate);
         return new FencingToken(Client.awaitBriefly(coordination.changing(
                 ElectionServiceGrpc.getTransferLeadershipMethod(),
                 (session, request) -> TransferLeadershipRequest.newBuilder()

@@ -1,6 +1,9 @@
 package dev.synod.client;
 
-/** A range of keys in the namespace of the client. Keys are ordered by their bytes. */
+/**
+ * A range of keys in the namespace of the client, or in the one that it names as {@code @NAMESPACE/}. Keys
+ * are ordered by their bytes.
+ */
 public final class KeyRange {
     private final dev.synod.coordination.v1.KeyRange proto;
 
@@ -19,7 +22,7 @@ public final class KeyRange {
     }
 
     /**
-     * Returns the range from one key to another.
+     * Returns the range from one key to another. For another namespace, both begin with {@code @NAMESPACE/}.
      *
      * @param from the first key that may be in the range; empty to begin with the first of all keys
      * @param end the first key after the range; empty for no end

@@ -94,7 +94,7 @@ public final class Leadership {
      *     that name waits
      */
     public CompletableFuture<Void> transferTo(String otherCandidate) {
-        return candidacy.transfer(this, Names.checked("candidate", otherCandidate, ""));
+        return candidacy.transfer(this, Names.checked("candidate", otherCandidate));
     }
 
     @Override

@@ -69,7 +69,7 @@ public final class NamedLock {
      * released with the last handle. Without a named owner, each acquire excludes all others.
      */
     public NamedLock owner(String other) {
-        return new NamedLock(coordination, name, mode, permits, Names.checked("lock owner", other, ""));
+        return new NamedLock(coordination, name, mode, permits, Names.checked("lock owner", other));
     }
 
     /**

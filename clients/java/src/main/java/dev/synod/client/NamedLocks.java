@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.claim.Claim;
 import dev.synod.claim.LockOrder;
 import dev.synod.coordination.v1.ErrorReason;
@@ -40,9 +41,11 @@ public final class NamedLocks {
     }
 
     static NamedLocks of(Coordination coordination, Collection<String> names) {
-        names.forEach(name -> Names.checked("lock", name, coordination.client().namespace()));
+        String namespace = coordination.client().namespace();
+        names.forEach(name -> Names.checked("lock", name, namespace));
         try {
-            return new NamedLocks(coordination, LockOrder.of(names), LockMode.EXCLUSIVE);
+            List<String> ordered = LockOrder.of(names, name -> ScopedNames.stored(namespace, name));
+            return new NamedLocks(coordination, ordered, LockMode.EXCLUSIVE);
         } catch (IllegalArgumentException e) {
             throw new CoordinationException(Status.Code.INVALID_ARGUMENT,
                     ErrorReason.ERROR_REASON_ARGUMENT_INVALID, String.valueOf(e.getMessage()));

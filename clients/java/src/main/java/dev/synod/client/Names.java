@@ -1,11 +1,15 @@
 package dev.synod.client;
 
+import dev.synod.api.ScopedNames;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** The names of locks, elections and values: ASCII letters, digits and {@code ._/-}. */
+/**
+ * The names of locks, elections and values: ASCII letters, digits and {@code ._/-}. A name such as
+ * {@code @common/stock} means {@code stock} in the Synod namespace {@code common}.
+ */
 public final class Names {
     private static final int LENGTH_MAX = 256;
     private static final int SHOWN_MAX = 64;
@@ -21,7 +25,7 @@ public final class Names {
      * returned as it is. Any other text gives its first 64 characters, with {@code _} for each one that is
      * not allowed, then a dot, and the first 32 hexadecimal digits of the SHA-256 of its UTF-8. The same text
      * gives the same name in every version. Different texts give different names, unless one text is itself
-     * the result for the other.
+     * the result for the other. The result never names another namespace.
      */
     public static String escape(String text) {
         if (!text.isEmpty() && text.length() <= ESCAPED_LENGTH_MAX && isPlain(text)) {
@@ -37,15 +41,31 @@ public final class Names {
         }
     }
 
+    /** Whether a text begins with {@code @NAMESPACE/}, as a name in another Synod namespace does. */
+    public static boolean hasNamespace(String text) {
+        return ScopedNames.isScoped(text);
+    }
+
     /**
      * Returns {@code name} if it is valid. The sidecar checks this too, but here a wrong name fails on the
      * line that contains it.
      *
      * @param what the kind of thing that has this name, for the message
-     * @param namespace counts towards the length
+     * @param own the namespace of the client, which counts towards the length unless the name has its own
      */
-    static String checked(String what, String name, String namespace) {
-        if (name.isEmpty() || namespace.length() + 1 + name.length() > LENGTH_MAX || !isPlain(name)) {
+    static String checked(String what, String name, String own) {
+        return ScopedNames.isScoped(name)
+                ? checked(what, name, ScopedNames.local(name), ScopedNames.namespace(own, name))
+                : checked(what, name, name, own);
+    }
+
+    /** The same for a name that belongs to no namespace, such as that of an owner or a candidate. */
+    static String checked(String what, String name) {
+        return checked(what, name, name, "");
+    }
+
+    private static String checked(String what, String name, String local, String namespace) {
+        if (local.isEmpty() || namespace.length() + 1 + local.length() > LENGTH_MAX || !isPlain(local)) {
             throw new IllegalArgumentException("""
                     the name of the %s is %s; allowed: one or more ASCII letters, digits and \
                     ._/-, and at most %s characters together with the namespace "%s" and a /"""

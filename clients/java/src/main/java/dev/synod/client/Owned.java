@@ -1,9 +1,16 @@
 package dev.synod.client;
 
+import dev.synod.api.ScopedNames;
+
 /** A lock or a leadership that a session holds or waits for. Called on the loop. */
 interface Owned {
     /** The kind, the name and the owner of the claim. */
-    record Key(boolean election, String name, String owner) {}
+    record Key(boolean election, String name, String owner) {
+        /** The key with the namespace in its name. Both forms of a name are one claim in the cluster. */
+        Key stored(String namespace) {
+            return new Key(election, ScopedNames.stored(namespace, name), owner);
+        }
+    }
 
     /** The state of the session has changed. */
     void sessionStands(SessionState state);

@@ -45,7 +45,7 @@ public final class Session {
     private final LockQueues lockQueues;
     private final Set<Work> running = ConcurrentHashMap.newKeySet();
     private final OpenCalls inFlight = new OpenCalls();
-    private final Map<Owned.Key, Owned> owned = new HashMap<>(); // on the loop
+    private final Map<Owned.Key, Owned> owned = new HashMap<>(); // by stored names, on the loop
     private final List<StateListener> stateListeners = new CopyOnWriteArrayList<>();
     private final List<StateListener> drainListeners = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Session> guaranteed = new CompletableFuture<>();
@@ -226,7 +226,7 @@ public final class Session {
             }
         };
         // An owner that has the lock must not queue behind those that wait for its release.
-        if (wanted.wait == LockClaim.Wait.NOT_AT_ALL || owned.containsKey(key)) {
+        if (wanted.wait == LockClaim.Wait.NOT_AT_ALL || owned.containsKey(key.stored(client.namespace()))) {
             acquire.run();
         } else {
             lockQueues.admit(key.name(), wanted, acquire);
@@ -245,12 +245,12 @@ public final class Session {
      * Call on the loop.
      */
     Owned own(Owned.Key key, Function<Owned.Key, Owned> made) {
-        return owned.computeIfAbsent(key, made);
+        return owned.computeIfAbsent(key.stored(client.namespace()), absent -> made.apply(key));
     }
 
     /** Stops notifying a claim about the session. Call on the loop. */
     void disown(Owned.Key key, Owned what) {
-        owned.remove(key, what);
+        owned.remove(key.stored(client.namespace()), what);
     }
 
     /** Returns the work under a new grant, which keeps the session alive. Call on the loop. */
@@ -409,7 +409,7 @@ public final class Session {
 
         @Override
         public void lost(Owned.Key key, String namespace, long token, Loss loss) {
-            Owned one = namespace.equals(client.namespace()) ? owned.get(key) : null;
+            Owned one = owned.get(key.stored(namespace));
             if (one != null) {
                 one.lost(token, loss);
             }

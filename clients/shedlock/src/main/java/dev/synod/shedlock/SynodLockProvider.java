@@ -69,10 +69,16 @@ public final class SynodLockProvider implements ExtensibleLockProvider {
      *
      * @return empty if the job runs elsewhere, if its {@code lockAtLeastFor} has not passed, or if this
      *     thread is interrupted
-     * @throws LockException if the sidecar did not answer or refused; the job does not run
+     * @throws LockException if the sidecar did not answer or refused, or if the name begins with
+     *     {@code @NAMESPACE/}; the job does not run
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration job) {
+        if (Names.hasNamespace(job.getName())) { // escaped, it would exclude nobody in that namespace
+            throw new LockException("""
+                    the job %s does not run, because its name begins with @NAMESPACE/; rename it, or give \
+                    the provider a client of that Synod namespace""".formatted(job.getName()));
+        }
         // Not the time of the answer: after a slow call, a job that has run elsewhere would be due again.
         Instant asked = ClockProvider.now();
         try {

@@ -69,6 +69,12 @@ final class SynodLockProviderTest {
     }
 
     @Test
+    void aNameOfAnotherNamespaceIsRefused() {
+        assertThatThrownBy(() -> first.lock(job("@common/report", HOUR, ZERO)))
+                .isInstanceOf(LockException.class).hasMessageContaining("@NAMESPACE/");
+    }
+
+    @Test
     void aJobThatRanElsewhereDuringASlowCallDoesNotRunAgain() throws Exception {
         NextRun read = NextRun.read(a.values(), "shedlock/job");
         second.lock(job("job", HOUR, Duration.ofNanos(1))).orElseThrow().unlock();

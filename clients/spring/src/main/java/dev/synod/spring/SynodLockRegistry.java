@@ -137,6 +137,11 @@ final class SynodLockRegistry implements LockRegistry {
     private static String nameOf(Object key) {
         if (key instanceof CharSequence || key instanceof Number || key instanceof UUID
                 || key instanceof Enum) {
+            if (Names.hasNamespace(key.toString())) { // escaped, it would exclude nobody in that namespace
+                throw new IllegalArgumentException("""
+                        the key "%.64s" begins with @NAMESPACE/; use Coordination.lock for a lock of another \
+                        Synod namespace, or Names.escape for a key that is only a text""".formatted(key));
+            }
             return Names.escape(key.toString());
         }
         throw new IllegalArgumentException(

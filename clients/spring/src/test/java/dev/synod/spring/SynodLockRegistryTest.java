@@ -162,5 +162,7 @@ final class SynodLockRegistryTest {
         assertThat(result).isEqualTo("ran");
         assertThatThrownBy(() -> locks.obtain(new Object())).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("allowed: a String");
+        assertThatThrownBy(() -> locks.obtain("@common/stock")).isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("use Coordination.lock");
     }
 }

@@ -2,7 +2,8 @@ package dev.synod.claim;
 
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * The order in which all clients acquire a set of locks. A client waits only for a lock that comes after all
@@ -17,16 +18,24 @@ public final class LockOrder {
     private LockOrder() {}
 
     /**
-     * Returns each name once, in the order of their bytes. Valid names have only ASCII.
+     * Returns each name once, in the order of the bytes of their stored forms. Valid names have only ASCII.
      *
-     * @throws IllegalArgumentException if there are no names, or too many
+     * @param stored gives a name with its namespace, so that clients of all namespaces have the same order
+     * @throws IllegalArgumentException if there are no names, too many, or two forms of one name
      */
-    public static List<String> of(Collection<String> names) {
-        var sorted = new TreeSet<>(names);
+    public static List<String> of(Collection<String> names, UnaryOperator<String> stored) {
+        var sorted = new TreeMap<String, String>();
+        for (String name : names) {
+            String other = sorted.put(stored.apply(name), name);
+            if (other != null && !other.equals(name)) {
+                throw new IllegalArgumentException(
+                        "the set has the same lock as %s and as %s; remove one".formatted(other, name));
+            }
+        }
         if (sorted.isEmpty() || sorted.size() > LOCKS_MAX) {
             throw new IllegalArgumentException(
                     "the set of locks has %s names; allowed: 1 to %s".formatted(sorted.size(), LOCKS_MAX));
         }
-        return List.copyOf(sorted);
+        return List.copyOf(sorted.values());
     }
 }

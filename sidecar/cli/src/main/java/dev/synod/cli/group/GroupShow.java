@@ -3,6 +3,7 @@ package dev.synod.cli.group;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.cli.sidecar.StuckViews;
@@ -52,7 +53,7 @@ final class GroupShow implements Callable<Integer> {
         if (group.getReplicasCount() == 0) {
             throw new CommandException(ExitStatus.NO,
                     "the group %s has no replica in the namespace %s; see synodctl group list".formatted(name,
-                            options.namespace()));
+                            ScopedNames.namespace(options.namespace(), name)));
         }
         StuckViews views = StuckViews.of(spec);
         output.print(GroupViews.tree(group, true).with("revision", response.getRevision())

@@ -5,6 +5,7 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.Receipt;
 import dev.synod.cli.command.Spans;
@@ -88,7 +89,7 @@ final class JobPrune implements Callable<Integer> {
         Notices.of(spec).accept(isEverywhere
                 ? counts()
                 : "%s in the namespace %s; --all-namespaces also examines the others".formatted(counts(),
-                        options.namespace()));
+                        ScopedNames.namespace(options.namespace(), prefix)));
         return ExitStatus.OK.status();
     }
 

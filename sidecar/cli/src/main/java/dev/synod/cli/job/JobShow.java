@@ -3,6 +3,7 @@ package dev.synod.cli.job;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.command.RepeatCommand;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -61,7 +62,8 @@ final class JobShow implements Callable<Integer> {
     /** Returns a page with exactly this job. */
     static ListJobsResponse read(SidecarConnection sidecar, String namespace, String name) {
         return find(sidecar, namespace, name).orElseThrow(() -> new CommandException(ExitStatus.NO,
-                "there is no job %s in the namespace %s; see synodctl job list".formatted(name, namespace)));
+                "there is no job %s in the namespace %s; see synodctl job list"
+                        .formatted(name, ScopedNames.namespace(namespace, name))));
     }
 
     /** The same, but empty if the job does not exist. */

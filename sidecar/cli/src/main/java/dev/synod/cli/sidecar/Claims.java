@@ -1,6 +1,7 @@
 package dev.synod.cli.sidecar;
 
 import dev.synod.admin.output.Tree;
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.state.GroupNames;
 import dev.synod.state.Label;
@@ -28,9 +29,9 @@ public final class Claims {
         return namespace(claimant).isEmpty() ? name : namespace(claimant) + "/" + name;
     }
 
-    /** Whether a lock belongs to a group, by its name without the namespace. */
+    /** Whether a lock belongs to a group, by the name that applications see. */
     public static boolean isOfGroup(String lock) {
-        return lock.startsWith(GroupNames.PREFIX);
+        return ScopedNames.local(lock).startsWith(GroupNames.PREFIX);
     }
 
     /** The fields of a claimant, for JSON and YAML. */

@@ -6,6 +6,7 @@ import dev.synod.admin.output.Format;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Tree;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.RepeatCommand;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
@@ -69,8 +70,8 @@ public record StuckViews(String program, String options) {
     public String line(StuckWork work) {
         return Printable.line("""
                 %s %s/%s is stuck since %s: its work on %s was told to stop, but still runs. End that \
-                process, or force it with: %s""".formatted(subject(work), work.getNamespace(), work.getName(),
-                since(work),
+                process, or force it with: %s""".formatted(subject(work), work.getNamespace(),
+                ScopedNames.local(work.getName()), since(work),
                 Claims.text(work.getClaimant()), command(work)));
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.node.access;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.PruneJobsRequest;
@@ -13,10 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the rights that a call needs with the rights of its client. The event loop uses one object for all
- * calls, so that an allowed call allocates no memory.
+ * calls, so that an allowed call allocates no memory, unless a name begins with {@code @NAMESPACE/}.
  */
 public final class Needs {
-    private static final String DEFAULT = "default";
     private static final int SHOWN_MAX = 5;
 
     private Rights rights = Rights.NONE;
@@ -44,8 +44,9 @@ public final class Needs {
     // ---- called by rules ----------------------------------------------------------------------------------
 
     /** The call needs the verb for one name. */
-    public void name(Verb verb, String namespace, String name) {
-        String stored = namespace.isEmpty() ? DEFAULT : namespace;
+    public void name(Verb verb, String namespace, String given) {
+        String stored = ScopedNames.namespace(namespace, given);
+        String name = ScopedNames.local(given);
         // The jobs of all teams depend on this key.
         boolean isNote = name.equals(RestoredJobs.NOTE_KEY) && stored.equals(RestoredJobs.NOTE_NAMESPACE);
         ask(verb, isNote ? verb == Verb.READ || rights.allowsAll(verb) : rights.allow(verb, stored, name),
@@ -57,20 +58,23 @@ public final class Needs {
         switch (range.getRangeCase()) {
             case KEY -> name(verb, namespace, range.getKey());
             case PREFIX -> prefix(verb, namespace, range.getPrefix());
-            case BOUNDS -> bounds(verb, namespace.isEmpty() ? DEFAULT : namespace, range.getBounds());
+            case BOUNDS -> bounds(verb, namespace, range.getBounds());
             case RANGE_NOT_SET -> prefix(verb, namespace, "");
         }
     }
 
     /** The call needs the verb for every name with this prefix. */
-    public void prefix(Verb verb, String namespace, String prefix) {
-        String stored = namespace.isEmpty() ? DEFAULT : namespace;
+    public void prefix(Verb verb, String namespace, String given) {
+        String stored = ScopedNames.namespace(namespace, given);
+        String prefix = ScopedNames.local(given);
         ask(verb, rights.allow(verb, stored, prefix), stored, prefix, "*");
     }
 
-    private void bounds(Verb verb, String namespace, KeyRange.Bounds bounds) {
-        String from = bounds.getFrom();
-        String end = bounds.getEnd();
+    /** Bounds with different scopes are refused as invalid for every client. */
+    private void bounds(Verb verb, String own, KeyRange.Bounds bounds) {
+        String namespace = ScopedNames.namespace(own, bounds.getFrom());
+        String from = ScopedNames.local(bounds.getFrom());
+        String end = ScopedNames.local(bounds.getEnd());
         boolean allowed = rights.allow(verb, namespace, from, end);
         ask(verb, allowed, namespace, from,
                 allowed && names == null ? "" : " to " + stored(namespace, end, ""));
@@ -79,7 +83,7 @@ public final class Needs {
     /** The call stores a value. A replica that may not hold would be given shards that it can never take. */
     public void put(String namespace, String key) {
         name(Verb.WRITE, namespace, key);
-        if (key.startsWith(GroupNames.PREFIX)) {
+        if (ScopedNames.local(key).startsWith(GroupNames.PREFIX)) {
             name(Verb.HOLD, namespace, key);
         }
     }
@@ -112,8 +116,8 @@ public final class Needs {
 
     /** The call checks a fencing token, which needs the right to hold or to read the lock or election. */
     public void fence(String namespace, Fence fence) {
-        String stored = namespace.isEmpty() ? DEFAULT : namespace;
-        boolean holds = rights.allow(Verb.HOLD, stored, fence.getName());
+        String stored = ScopedNames.namespace(namespace, fence.getName());
+        boolean holds = rights.allow(Verb.HOLD, stored, ScopedNames.local(fence.getName()));
         name(holds ? Verb.HOLD : Verb.READ, namespace, fence.getName());
     }
 

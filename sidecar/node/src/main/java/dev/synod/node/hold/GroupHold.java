@@ -3,6 +3,7 @@ package dev.synod.node.hold;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
 import dev.synod.api.ClaimCalls;
+import dev.synod.api.ScopedNames;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
@@ -61,7 +62,7 @@ final class GroupHold extends Hold implements GroupOwner {
         GroupSpec group = request.getGroup();
         String id = Replica.id(stream.session().number(), owner.id());
         this.name = group.getName();
-        this.key = GroupNames.PREFIX + name + '/' + GroupNames.REPLICA + id;
+        this.key = ScopedNames.prefixed(GroupNames.PREFIX, name) + '/' + GroupNames.REPLICA + id;
         this.claim = new GroupClaim(stream.session(), this,
                 new GroupSettings(group.getShards(), group.getMaxShards(),
                         Bytes.of(request.getValue().toByteArray()),
@@ -75,6 +76,10 @@ final class GroupHold extends Hold implements GroupOwner {
                 group.hasSettleAfter() ? Durations.toNanos(group.getSettleAfter()) : usual.settleNanos(),
                 Math.max(usual.finishNanos(), Durations.toNanos(group.getFinishWithin())),
                 (int) Math.ceilDiv(Durations.toMillis(group.getReturnWithin()), 1_000));
+    }
+
+    private String nameOf(GroupLock lock) {
+        return ScopedNames.scope(name) + lock.name(ScopedNames.local(name));
     }
 
     // From the stream.
@@ -140,7 +145,7 @@ final class GroupHold extends Hold implements GroupOwner {
 
     @Override
     public Runnable send(Claim.Call call, GroupLock lock) {
-        return calls(lock.name(name)).sendForLock(call,
+        return calls(nameOf(lock)).sendForLock(call,
                 lock.isShared() ? LockMode.LOCK_MODE_SHARED : LockMode.LOCK_MODE_EXCLUSIVE, 0);
     }
 
@@ -193,7 +198,7 @@ final class GroupHold extends Hold implements GroupOwner {
     @Override
     public void inTurn(Runnable work) {
         if (turn == null) {
-            turn = client.turn(stream.session().namespace());
+            turn = client.turn(ScopedNames.namespace(stream.session().namespace(), name));
         }
         turn.execute(work);
     }
@@ -224,7 +229,7 @@ final class GroupHold extends Hold implements GroupOwner {
             return false;
         }
         blocks.put(shard, hold);
-        hold.grant(shard, new GroupLock(request.getGroup().getShards(), shard).name(name), token, end -> {
+        hold.grant(shard, nameOf(new GroupLock(request.getGroup().getShards(), shard)), token, end -> {
             blocks.remove(shard);
             claim.ended(shard, token, end);
         });

@@ -2,6 +2,7 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
+import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.RequestWindow;
@@ -96,6 +97,11 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
 
     String namespace() {
         return open.getNamespace();
+    }
+
+    /** A name of the client with its namespace. */
+    String stored(String name) {
+        return ScopedNames.stored(namespace(), name);
     }
 
     String identity() {

@@ -3,6 +3,7 @@ package dev.synod.node.hold;
 import com.google.protobuf.Duration;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.Durations;
+import dev.synod.api.ScopedNames;
 import dev.synod.claim.PodStanding;
 import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
@@ -20,10 +21,10 @@ import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.NameCheck;
 import dev.synod.node.rpc.Resumption;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
-import dev.synod.state.Validity;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -77,7 +78,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     /**
      * An owner within the session.
      *
-     * @param election the election of a candidate; null for the owner of a lock
+     * @param election the election of a candidate, with its namespace; null for the owner of a lock
      */
     record Owner(@Nullable String election, String id) {}
 
@@ -221,7 +222,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
         Owner owner =
                 request.hasElection()
-                        ? candidate(request.getElection())
+                        ? candidate(session().stored(request.getElection()))
                         : new Owner(null, "hold-" + ++owners);
         Hold hold = switch (request.getTargetCase()) {
             case JOB -> new JobHold(this, client, request, owner, Objects.requireNonNull(job));
@@ -319,7 +320,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case LOCK -> request.getShared() && hasPermits || !request.getValue().isEmpty()
                     ? invalid("lock", "can have shared or permits, but not both, and no value")
                     : null;
-            case LOCKS -> LockSetHold.refusal(request);
+            case LOCKS -> LockSetHold.refusal(request, session());
             case KEY -> request.getShared() || hasPermits
                     ? invalid("key", "is no lock; remove shared and permits")
                     : null;
@@ -374,7 +375,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                     "has %s bytes; allowed for a replica: at most %s".formatted(request.getValue().size(),
                             GroupSettings.VALUE_BYTES_MAX));
         }
-        if (GroupReader.collides(group.getName())) {
+        if (GroupReader.collides(ScopedNames.local(group.getName()))) {
             return invalid(ErrorReason.ERROR_REASON_NAME_INVALID, "group", """
                     has a slash before "replica-", "shard-" or "count-" and a digit, as the keys and locks \
                     of groups have; choose another name""");
@@ -389,16 +390,17 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     /** The services would name a longer key or lock, which the client does not know. */
     private @Nullable StatusRuntimeException refusalOfName(String field, String name, int addedLength) {
-        Reply.Refused refused = Validity.name(field, name);
+        Reply.Refused refused = NameCheck.refusal(field, name);
         if (refused != null) {
             return Errors.refused(refused);
         }
-        String namespace = session().namespace().isEmpty() ? "default" : session().namespace();
+        String namespace = ScopedNames.namespace(session().namespace(), name);
         int lengthMax = Limits.NAME_BYTES_MAX - namespace.length() - 1 - addedLength;
-        return name.length() > lengthMax
+        int length = ScopedNames.local(name).length();
+        return length > lengthMax
                 ? invalid(ErrorReason.ERROR_REASON_NAME_INVALID, field,
                         "has a name of %s characters; allowed in this namespace: at most %s"
-                                .formatted(name.length(), lengthMax))
+                                .formatted(length, lengthMax))
                 : null;
     }
 

@@ -3,6 +3,7 @@ package dev.synod.node.hold;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.synod.api.ClaimCalls;
+import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.Standing;
@@ -64,6 +65,10 @@ final class JobHold extends Hold implements JobOwner {
         return request.getJob().getName();
     }
 
+    private String key() {
+        return ScopedNames.prefixed(JobRecord.KEY_PREFIX, name());
+    }
+
     private void warn(String problem) {
         if (request.getJobControl() && !problem.isEmpty()) {
             stream.warn("in the job %s, %s".formatted(name(), problem));
@@ -121,7 +126,7 @@ final class JobHold extends Hold implements JobOwner {
     @Override
     public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
         List<Runnable> calls = new ArrayList<>(2);
-        calls.add(get(stream.session().namespace(), JobRecord.KEY_PREFIX + name(), value -> {
+        calls.add(get(stream.session().namespace(), key(), value -> {
             if (value.revision() != 0 || waitNanos() == Claim.UNLIMITED) {
                 answered.accept(value);
             } else {
@@ -152,7 +157,7 @@ final class JobHold extends Hold implements JobOwner {
     @Override
     public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
         var put = PutValueRequest.newBuilder().setNamespace(stream.session().namespace())
-                .setSessionId(stream.session().id()).setKey(JobRecord.KEY_PREFIX + name())
+                .setSessionId(stream.session().id()).setKey(key())
                 .setValue(ByteString.copyFromUtf8(write.text())).setIfModRevision(write.revision());
         put.getRequestBuilder().setRequestId(write.requestId()).setAckedBelow(write.ackedBelow());
         put.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName(name())
@@ -225,8 +230,8 @@ final class JobHold extends Hold implements JobOwner {
                             .formatted(name(), TimeUnit.NANOSECONDS.toMillis(waitNanos()))),
                     "JOB_NOT_DUE");
             case Ending.Invalid _ -> stream.ended(id, Status.FAILED_PRECONDITION.withDescription("""
-                    the job %s cannot run, because the value %s%s is not the record of a job; remove it with \
-                    "synodctl job delete\"""".formatted(name(), JobRecord.KEY_PREFIX, name())),
+                    the job %s cannot run, because the value %s is not the record of a job; remove it with \
+                    "synodctl job delete\"""".formatted(name(), key())),
                     "JOB_RECORD_INVALID");
             case Ending.Lost _ ->
                     sendLoss("the lock of the job " + name(), loss.getCause(), loss.getReason());

@@ -1,6 +1,7 @@
 package dev.synod.node.hold;
 
 import dev.synod.api.ClaimCalls;
+import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.LockOrder;
@@ -13,8 +14,8 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
+import dev.synod.node.rpc.NameCheck;
 import dev.synod.state.Reply;
-import dev.synod.state.Validity;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -27,18 +28,18 @@ final class LockSetHold extends Hold implements SetClaim.Owner {
 
     LockSetHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner) {
         super(stream, client, request, owner);
-        this.names = LockOrder.of(request.getLocks().getNamesList());
+        this.names = LockOrder.of(request.getLocks().getNamesList(), stream.session()::stored);
         this.claim = new SetClaim(stream.session(), stream.session().sets(), names, waitNanos(), this);
     }
 
     /** Checks all names first, so that an invalid request does not wait for other locks. */
-    static @Nullable StatusRuntimeException refusal(HoldRequest.Hold request) {
+    static @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, HoldSession session) {
         if (request.getPermits() > 0 || !request.getValue().isEmpty()) {
             return HoldStream.invalid("locks", "can have shared, but no permits and no value");
         }
         try {
-            for (String name : LockOrder.of(request.getLocks().getNamesList())) {
-                Reply.Refused refused = Validity.name("lock", name);
+            for (String name : LockOrder.of(request.getLocks().getNamesList(), session::stored)) {
+                Reply.Refused refused = NameCheck.refusal("lock", name);
                 if (refused != null) {
                     return Errors.refused(refused);
                 }
@@ -65,8 +66,13 @@ final class LockSetHold extends Hold implements SetClaim.Owner {
     @Override
     void noticed(AttachSessionResponse.ClaimLost notice) {
         Cause cause = notice.getCause() == Cause.UNRECOGNIZED ? Cause.CAUSE_UNSPECIFIED : notice.getCause();
-        claim.lost(new SetClaim.Loss(notice.getName(), cause.name().substring("CAUSE_".length()),
-                notice.getReason()), notice.getFencingToken());
+        String stored = ScopedNames.stored(notice.getNamespace(), notice.getName());
+        for (String name : names) {
+            if (stream.session().stored(name).equals(stored)) {
+                claim.lost(new SetClaim.Loss(name, cause.name().substring("CAUSE_".length()),
+                        notice.getReason()), notice.getFencingToken());
+            }
+        }
     }
 
     @Override

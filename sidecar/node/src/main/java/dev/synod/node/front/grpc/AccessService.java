@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.AccessMode;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.CheckAccessRequest;
@@ -81,7 +82,7 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
     @Override
     public void checkAccess(CheckAccessRequest request, StreamObserver<CheckAccessResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getName());
             fields.prefix(namespace, "name", request.getName());
             Verb verb = asked(request.getVerb());
             if (verb == null) {
@@ -89,8 +90,9 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
                         + Verb.values().length);
             }
             fields.check();
+            String name = ScopedNames.local(request.getName());
             return CompletableFuture.completedFuture(
-                    decision(Callers.current(), Objects.requireNonNull(verb), namespace, request.getName()));
+                    decision(Callers.current(), Objects.requireNonNull(verb), namespace, name));
         });
     }
 

@@ -80,7 +80,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             long token = fields.natural("fencing_token", request.getFencingToken());
             Bytes value = fields.value("value", request.getValue());
             Request of = fields.request(request.getSessionId(), request.getRequest());
-            return calls.submit(fields.checked(new Command.Proclaim(of, name, candidate, token, value)),
+            return calls.submit(fields, new Command.Proclaim(of, name, candidate, token, value),
                     replied -> ProclaimResponse.newBuilder().setRevision(replied.revision()).build());
         });
     }
@@ -121,7 +121,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             String target = fields.name("target_candidate_id", request.getTargetCandidateId());
             long token = fields.natural("fencing_token", request.getFencingToken());
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
-            return calls.submit(fields.checked(new Command.TransferLeadership(of, name, target, token)),
+            return calls.submit(fields, new Command.TransferLeadership(of, name, target, token),
                     replied -> TransferLeadershipResponse.newBuilder()
                             .setFencingToken(UnaryCalls.as(Reply.Granted.class, replied).token())
                             .setRevision(replied.revision())
@@ -151,7 +151,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
     public void listCandidates(ListCandidatesRequest request,
             StreamObserver<ListCandidatesResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getName());
             String name = fields.name(namespace, "name", request.getName());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
@@ -166,7 +166,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
     @Override
     public void listElections(ListElectionsRequest request, StreamObserver<ListElectionsResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
             KeyRange range = fields.prefix(namespace, "prefix", request.getPrefix());
             int size = fields.pageSize(request.getPageSize());
             String listed = "elections " + range;
@@ -198,7 +198,7 @@ final class ElectionService extends ElectionServiceGrpc.ElectionServiceImplBase 
             StreamObserver<ObserveElectionResponse> out) {
         Watch.open((ServerCallStreamObserver<ObserveElectionResponse>) out, backlog, coordinator, () -> {
             var fields = calls.fields();
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getName());
             String name = fields.name(namespace, "name", request.getName());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();

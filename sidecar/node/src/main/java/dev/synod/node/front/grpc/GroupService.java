@@ -34,7 +34,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     private final Coordinator coordinator;
     private final UnaryCalls calls;
     private final Backlog backlog;
-    /** By the index at which the watches became due, and the name of the group. */
+    /** By the index at which the watches became due, and the stored and shown names of the group. */
     private final Copies<String, WatchGroupResponse> views = new Copies<>();
 
     GroupService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
@@ -57,21 +57,19 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
-            String prefix = request.getPrefix().isEmpty()
-                    ? namespace.stored("")
-                    : fields.name(namespace, "prefix", request.getPrefix());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
+            String prefix = fields.storedPrefix(namespace, "prefix", request.getPrefix());
             int size = fields.pageSize(request.getPageSize());
             Page page = fields.page(request.getPageToken(), "groups " + prefix);
             fields.check();
             return calls.read(fields, Consistency.linearizable(),
-                    state -> page(state, prefix, page == null ? "" : page.after(), size));
+                    state -> page(state, namespace, prefix, page == null ? "" : page.after(), size));
         });
     }
 
-    private static ListGroupsResponse page(StateMachine state, String prefix, String from, int size) {
+    private static ListGroupsResponse page(StateMachine state, Namespace namespace, String prefix,
+            String from, int size) {
         var scan = new GroupScan(state, prefix, from);
-        Namespace namespace = Namespace.of(prefix);
         var response = ListGroupsResponse.newBuilder().setRevision(state.revision());
         int bytes = 0;
         for (int count = 0; count < size && bytes <= PAGE_BYTES; count++) {
@@ -100,8 +98,8 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
             refuseIfAMemberIsTooOld();
-            return new Watch.Plan<>(new WatchTarget.OfGroup(name), new GroupWords(name, views),
-                    fields, bookmarks);
+            return new Watch.Plan<>(new WatchTarget.OfGroup(name),
+                    new GroupWords(name, request.getName(), views), fields, bookmarks);
         });
     }
 
@@ -120,18 +118,18 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     }
 
     /** The messages of a watch of one group. The watches that became due together share one. */
-    private record GroupWords(String name, Copies<String, WatchGroupResponse> views)
+    private record GroupWords(String name, String shown, Copies<String, WatchGroupResponse> views)
             implements Watch.Words<WatchGroupResponse> {
         @Override
         public WatchGroupResponse started(StateMachine state, long revision, SessionKeyFilter keyFilter) {
             return WatchGroupResponse.newBuilder().setRevision(revision)
-                    .setGroup(GroupMessages.read(state, name, Namespace.of(name).shown(name))).build();
+                    .setGroup(GroupMessages.read(state, name, shown)).build();
         }
 
         @Override
         public WatchGroupResponse due(StateMachine state, long index, long revision,
                 SessionKeyFilter keyFilter) {
-            return views.share(index + " " + name, () -> started(state, revision, keyFilter));
+            return views.share(index + " " + name + " " + shown, () -> started(state, revision, keyFilter));
         }
 
         @Override

@@ -12,7 +12,7 @@ import java.util.List;
 record IdleJobs(List<KeyValue> values, PruneJobsResponse response) {
     /** Examines the keys with these prefixes after {@code after}. A prefix without any counts as one. */
     static IdleJobs find(StoredJobs jobs, List<String> prefixes, String after, long idleSeconds,
-            String listed) {
+            String listed, boolean isScoped) {
         List<KeyValue> idle = new ArrayList<>();
         var response = PruneJobsResponse.newBuilder();
         int left = JobService.PAGE_VALUES_MAX;
@@ -23,7 +23,7 @@ record IdleJobs(List<KeyValue> values, PruneJobsResponse response) {
                 StoredJobs.Entry job = jobs.entry(value);
                 JobRecord record = job == null ? null : job.record();
                 if (job != null && record != null && job.isIdle(idleSeconds)) {
-                    Namespace namespace = Namespace.of(job.name());
+                    var namespace = new Namespace(Namespace.of(job.name()).name(), isScoped);
                     response.addJobsBuilder().setNamespace(namespace.name())
                             .setName(namespace.shown(job.name()))
                             .setDue(Timestamps.fromSeconds(record.next()));

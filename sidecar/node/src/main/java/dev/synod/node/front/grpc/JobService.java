@@ -2,6 +2,7 @@ package dev.synod.node.front.grpc;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.ControlJobResponse;
 import dev.synod.coordination.v1.DeleteJobRequest;
@@ -49,7 +50,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     @Override
     public void listJobs(ListJobsRequest request, StreamObserver<ListJobsResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
             KeyRange range = KeyRange.prefix(keyPrefix(fields, namespace, request.getPrefix()));
             int size = fields.pageSize(request.getPageSize());
             String listed = "jobs " + range;
@@ -61,15 +62,15 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     }
 
     private static String keyPrefix(RequestFields fields, Namespace namespace, String prefix) {
-        return prefix.isEmpty()
-                ? namespace.stored(JobRecord.KEY_PREFIX)
+        return ScopedNames.local(prefix).isEmpty()
+                ? fields.storedPrefix(namespace, "prefix", prefix) + JobRecord.KEY_PREFIX
                 : key(fields, namespace, "prefix", prefix);
     }
 
     private static String key(RequestFields fields, Namespace namespace, String field, String name) {
-        fields.name(field, name);
+        fields.name(namespace, field, name);
         fields.check();
-        return fields.name(namespace, field, JobRecord.KEY_PREFIX + name);
+        return fields.name(namespace, field, ScopedNames.prefixed(JobRecord.KEY_PREFIX, name));
     }
 
     private static ListJobsResponse page(StateMachine state, Namespace namespace, KeyRange range, int size,
@@ -108,7 +109,11 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
     @Override
     public void pruneJobs(PruneJobsRequest request, StreamObserver<PruneJobsResponse> out) {
         calls.answer(out, fields -> {
-            String prefix = keyPrefix(fields, fields.namespace(request.getNamespace()), request.getPrefix());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
+            String prefix = keyPrefix(fields, namespace, request.getPrefix());
+            if (namespace.isScoped() && request.getAllNamespaces()) {
+                fields.invalid("prefix", "names a namespace, but all_namespaces is set; remove one of them");
+            }
             long idleSeconds = request.getIdle().getSeconds();
             if (idleSeconds < 1) {
                 fields.invalid("idle", "is %s s; allowed: 1 s and more".formatted(idleSeconds));
@@ -121,8 +126,8 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                 List<String> prefixes = request.getAllNamespaces()
                         ? jobs.keyPrefixes("").stream().map(each -> each + request.getPrefix()).toList()
                         : List.of(prefix);
-                IdleJobs idle =
-                        IdleJobs.find(jobs, prefixes, page == null ? "" : page.after(), idleSeconds, listed);
+                IdleJobs idle = IdleJobs.find(jobs, prefixes, page == null ? "" : page.after(), idleSeconds,
+                        listed, namespace.isScoped());
                 return new Decided<>(new Change<>(!request.getDryRun(), null, _ -> idle.response()),
                         idle.values(), state.revision());
             });
@@ -150,7 +155,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             CompletableFuture<ControlJobResponse> changed = change(fields, key, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
-                    throw Errors.jobNotFound(name, namespace.name());
+                    throw Errors.jobNotFound(name, namespace.resolve(name).name());
                 }
                 JobRecord record = entry.record();
                 if (record == null) {
@@ -230,7 +235,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             if (!change.isNeeded || decided.values.isEmpty()) {
                 return CompletableFuture.completedFuture(change.response.apply(decided.revision));
             }
-            return calls.submit(StoredJobs.replacement(decided.values, change.record),
+            return calls.submit(fields, StoredJobs.replacement(decided.values, change.record),
                     replied -> UnaryCalls.as(Reply.Committed.class, replied)).thenCompose(committed -> {
                         if (committed.succeeded()) {
                             return CompletableFuture

@@ -41,6 +41,7 @@ import dev.synod.state.TokenCheck;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -68,7 +69,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             boolean queue = wait == null || wait.isPositive();
             var command = fields.checked(new Command.AcquireLock(of, name, owner, mode,
                     holders(mode, request.getMaxHolders()), queue));
-            return acquire(command, wait, fields.keyFilter());
+            return acquire(command, wait, fields.keyFilter(), fields.scoped());
         });
     }
 
@@ -77,11 +78,11 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
      * the claim.
      */
     private CompletableFuture<AcquireLockResponse> acquire(Command.AcquireLock command,
-            @Nullable Duration wait, SessionKeyFilter keyFilter) {
+            @Nullable Duration wait, SessionKeyFilter keyFilter, Set<String> scoped) {
         CompletableFuture<Answer> claim = coordinator.acquire(command, wait, calls.firstTimeout());
         CompletableFuture<AcquireLockResponse> response = claim
                 .thenCompose(answer -> withPermitsInForce(answer, command.name()))
-                .thenApply(answer -> acquired(UnaryCalls.replied(answer, command), keyFilter));
+                .thenApply(answer -> acquired(UnaryCalls.replied(answer, command, scoped), keyFilter));
         response.whenComplete((r, error) -> {
             if (response.isCancelled()) {
                 claim.cancel(false);
@@ -193,7 +194,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             String name = fields.name(namespace, "name", request.getName());
             String owner = fields.name("owner_id", request.getOwnerId());
             Request of = fields.request(request.getSessionId(), request.getRequest());
-            return calls.submit(fields.checked(new Command.CancelLock(of, name, owner)),
+            return calls.submit(fields, new Command.CancelLock(of, name, owner),
                     LockService::cancelled);
         });
     }
@@ -216,7 +217,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             String owner = fields.name("owner_id", request.getOwnerId());
             long token = fields.natural("fencing_token", request.getFencingToken());
             Request of = fields.request(request.getSessionId(), request.getRequest());
-            return calls.submit(fields.checked(new Command.ReleaseLock(of, name, owner, token)),
+            return calls.submit(fields, new Command.ReleaseLock(of, name, owner, token),
                     replied -> ReleaseLockResponse.newBuilder().setRevision(replied.revision()).build());
         });
     }
@@ -229,7 +230,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
             long token = fields.natural("fencing_token", request.getFencingToken());
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
             return calls.submit(
-                    fields.checked(new Command.BreakLock(of, name, token, request.getReason())),
+                    fields, new Command.BreakLock(of, name, token, request.getReason()),
                     replied -> BreakLockResponse.newBuilder().setRevision(replied.revision()).build());
         });
     }
@@ -237,7 +238,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
     @Override
     public void getLock(GetLockRequest request, StreamObserver<GetLockResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getName());
             String name = fields.name(namespace, "name", request.getName());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
@@ -251,7 +252,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
     @Override
     public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
             KeyRange range = fields.prefix(namespace, "prefix", request.getPrefix());
             int size = fields.pageSize(request.getPageSize());
             String listed = "locks " + range;
@@ -309,7 +310,7 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
     public void watchLock(WatchLockRequest request, StreamObserver<WatchLockResponse> out) {
         Watch.open((ServerCallStreamObserver<WatchLockResponse>) out, backlog, coordinator, () -> {
             var fields = calls.fields();
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getName());
             String name = fields.name(namespace, "name", request.getName());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();

@@ -1,8 +1,14 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Reply;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A namespace, which is a hidden prefix of names: {@code a} in namespace {@code n} is stored as {@code n/a}.
@@ -10,18 +16,38 @@ import dev.synod.state.Reply;
  * be the same name.
  *
  * @param name name of the namespace, without the '/'
+ * @param isScoped whether the request has written {@code @NAME/} before its name
  */
-record Namespace(String name) {
+record Namespace(String name, boolean isScoped) {
     static final Namespace DEFAULT = new Namespace("default");
 
-    /** The stored form of a name. */
-    String stored(String shown) {
-        return name + '/' + shown;
+    Namespace(String name) {
+        this(name, false);
     }
 
-    /** The name that applications see. */
+    /** The namespace of a name, a prefix or a bound in a request for this namespace. */
+    Namespace resolve(String given) {
+        return ScopedNames.isScoped(given) ? new Namespace(ScopedNames.namespace(name, given), true) : this;
+    }
+
+    /** The namespace of the keys of a range in a request for this namespace. */
+    Namespace resolve(dev.synod.coordination.v1.KeyRange range) {
+        return resolve(switch (range.getRangeCase()) {
+            case KEY -> range.getKey();
+            case PREFIX -> range.getPrefix();
+            case BOUNDS -> range.getBounds().getFrom();
+            case RANGE_NOT_SET -> "";
+        });
+    }
+
+    /** The stored form of a name without a scope. */
+    String stored(String local) {
+        return name + '/' + local;
+    }
+
+    /** The name that applications see, in the form of their request. */
     String shown(String stored) {
-        return stored.substring(name.length() + 1);
+        return isScoped ? '@' + stored : stored.substring(name.length() + 1);
     }
 
     /** All names in this namespace. */
@@ -29,12 +55,24 @@ record Namespace(String name) {
         return KeyRange.prefix(stored(""));
     }
 
-    /** The refusal of a command, with names as applications see them. */
-    static Reply.Refused shown(Reply.Refused refused, Command command) {
-        String text = refused.text();
-        for (String stored : command.names()) {
-            text = text.replace(stored, of(stored).shown(stored));
+    /**
+     * The refusal of a command, with names as applications see them.
+     *
+     * @param scoped the stored names that the request has given with a scope
+     */
+    static Reply.Refused shown(Reply.Refused refused, Command command, Set<String> scoped) {
+        // One pass with the longest names first, because a stored name can be a part of another.
+        String names = command.names().stream().filter(refused.text()::contains).distinct()
+                .sorted(Comparator.comparingInt(String::length).reversed()).map(Pattern::quote)
+                .collect(Collectors.joining("|"));
+        if (names.isEmpty()) {
+            return refused;
         }
+        String text = Pattern.compile(names).matcher(refused.text()).replaceAll(found -> {
+            String stored = found.group();
+            String shown = scoped.contains(stored) ? '@' + stored : of(stored).shown(stored);
+            return Matcher.quoteReplacement(shown);
+        });
         return new Reply.Refused(refused.reason(), text, refused.current());
     }
 

@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
 import dev.synod.coordination.v1.ListStuckWorkResponse;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
+import dev.synod.coordination.v1.StuckWork;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
@@ -62,16 +63,22 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
     @Override
     public void listStuckWork(ListStuckWorkRequest request, StreamObserver<ListStuckWorkResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getPrefix());
             KeyRange names = fields.prefix(namespace, "prefix", request.getPrefix());
             fields.check();
             return calls.read(fields, Consistency.linearizable(), state -> ListStuckWorkResponse.newBuilder()
                     .addAllStuckWork(new StuckRecords(state).of(namespace).stream()
                             .filter(work -> names.contains(namespace.stored(work.getName()))
                                     || names.contains(namespace.stored(work.getLock())))
-                            .toList())
+                            .map(work -> shown(namespace, work)).toList())
                     .setRevision(state.revision()).build());
         });
+    }
+
+    private static StuckWork shown(Namespace namespace, StuckWork work) {
+        return work.toBuilder().setName(namespace.shown(namespace.stored(work.getName())))
+                .setLock(work.getLock().isEmpty() ? "" : namespace.shown(namespace.stored(work.getLock())))
+                .build();
     }
 
     private GetOverviewResponse.Builder overview(Rights rights, String prefix) {

@@ -3,12 +3,14 @@ package dev.synod.node.front.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.rpc.BadRequest;
+import dev.synod.api.ScopedNames;
 import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.member.Consistency;
 import dev.synod.node.core.Turns;
 import dev.synod.node.rpc.CallTurn;
 import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.NameCheck;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;
@@ -45,6 +47,8 @@ final class RequestFields {
     private final List<BadRequest.FieldViolation> wrong = new ArrayList<>();
     /** Ids of sessions that must be looked up in the state. */
     private @Nullable Set<Long> unknown;
+    /** The stored forms of the names that begin with {@code @NAMESPACE/}. */
+    private @Nullable Set<String> scoped;
     private Namespace named = Namespace.DEFAULT;
     private ErrorReason reason = ErrorReason.ERROR_REASON_UNSPECIFIED;
 
@@ -66,7 +70,12 @@ final class RequestFields {
         return keyFilter;
     }
 
-    /** The turn of the call, in the namespace that the request has named. */
+    /** The stored forms of the names that the request has given with a scope. */
+    Set<String> scoped() {
+        return scoped == null ? Set.of() : scoped;
+    }
+
+    /** The turn of the call, in a namespace whose names the request uses. */
     Turns.Turn turn() {
         return turn.in(named.name());
     }
@@ -89,7 +98,7 @@ final class RequestFields {
         check();
         Reply.Refused refused = Validity.refusalOf(command);
         if (refused != null) {
-            throw Errors.refused(Namespace.shown(refused, command));
+            throw Errors.refused(Namespace.shown(refused, command, scoped()));
         }
         return command;
     }
@@ -123,10 +132,22 @@ final class RequestFields {
         return named;
     }
 
-    /** Reads a name in a namespace, and returns its stored form. */
-    String name(Namespace namespace, String field, String name) {
+    /** The turn belongs to the namespace that the access check has seen, or a client could use any. */
+    private Namespace resolve(Namespace own, String given) {
+        named = own.resolve(given);
+        return named;
+    }
+
+    /** Reads a name in a request for the namespace {@code own}, and returns its stored form. */
+    String name(Namespace own, String field, String given) {
+        Namespace namespace = resolve(own, given);
+        String name = ScopedNames.local(given);
         String stored = namespace.stored(name);
-        if (isName(field, name) && stored.length() > Limits.NAME_BYTES_MAX) {
+        if (ScopedNames.isScoped(given)) {
+            scoped = scoped == null ? new HashSet<>() : scoped;
+            scoped.add(stored);
+        }
+        if (accepts(field, NameCheck.refusal(field, given)) && stored.length() > Limits.NAME_BYTES_MAX) {
             violation(ErrorReason.ERROR_REASON_NAME_INVALID, field, """
                     %s has %s characters, and %s with "%s" of its namespace before it; allowed: at most %s \
                     together"""
@@ -143,7 +164,10 @@ final class RequestFields {
     }
 
     private boolean isName(String field, String name) {
-        Reply.Refused refused = Validity.name(field, name);
+        return accepts(field, Validity.name(field, name));
+    }
+
+    private boolean accepts(String field, Reply.@Nullable Refused refused) {
         if (refused != null) {
             violation(ErrorReason.ERROR_REASON_NAME_INVALID, field, refused.text());
         }
@@ -151,11 +175,20 @@ final class RequestFields {
     }
 
     /**
-     * Reads a prefix, and returns the range of names with it. An empty prefix means all names of the
-     * namespace.
+     * Reads a prefix, and returns the range of names with it. An empty prefix, or only a scope, means all
+     * names of the namespace.
      */
     KeyRange prefix(Namespace namespace, String field, String prefix) {
-        return prefix.isEmpty() ? namespace.all() : KeyRange.prefix(name(namespace, field, prefix));
+        return KeyRange.prefix(storedPrefix(namespace, field, prefix));
+    }
+
+    /** Reads a prefix, and returns its stored form. */
+    String storedPrefix(Namespace own, String field, String prefix) {
+        if (!ScopedNames.local(prefix).isEmpty()) {
+            return name(own, field, prefix);
+        }
+        Namespace namespace = resolve(own, prefix);
+        return isName(field, namespace.name()) ? namespace.stored("") : own.stored("");
     }
 
     /** Reads a range of keys. A range that is not set means all keys of the namespace. */
@@ -177,10 +210,22 @@ final class RequestFields {
         return range(namespace, field, range);
     }
 
-    private KeyRange bounds(Namespace namespace, String field,
-            dev.synod.coordination.v1.KeyRange.Bounds bounds) {
-        String end = bounds.getEnd().isEmpty() ? namespace.all().end() : namespace.stored(bounds.getEnd());
-        var range = new KeyRange(namespace.stored(bounds.getFrom()), end);
+    /**
+     * A lower bound with a scope needs an upper bound. A member of release 0.10.0 would take the range from
+     * there to the end for nearly all keys of the client's own namespace, and might delete them.
+     */
+    private KeyRange bounds(Namespace own, String field, dev.synod.coordination.v1.KeyRange.Bounds bounds) {
+        if (!ScopedNames.scope(bounds.getFrom()).equals(ScopedNames.scope(bounds.getEnd()))) {
+            invalid(field, """
+                    do not begin with the same @NAMESPACE/; write it before both bounds, or before none. \
+                    The bound @NAMESPACE/~ comes after all keys of that namespace""");
+            return own.all();
+        }
+        Namespace namespace = resolve(own, bounds.getFrom());
+        String end = bounds.getEnd().isEmpty()
+                ? namespace.all().end()
+                : namespace.stored(ScopedNames.local(bounds.getEnd()));
+        var range = new KeyRange(namespace.stored(ScopedNames.local(bounds.getFrom())), end);
         Reply.Refused refused = Validity.range(range);
         if (refused != null) {
             violation(ErrorReason.ERROR_REASON_NAME_INVALID, field,

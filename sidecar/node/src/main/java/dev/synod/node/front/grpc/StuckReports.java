@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Stores reports about stuck work as {@link StuckRecords}. A repeated report writes nothing, so it keeps the
@@ -45,29 +46,31 @@ final class StuckReports {
             throw Errors.sessionEnded();
         }
         Duration timeout = calls.timeout();
-        return calls
-                .read(fields, Consistency.linearizable(), state -> writes(state, namespace, grants, session))
+        return calls.read(fields, Consistency.linearizable(), state -> writes(state, grants, session))
                 .thenCompose(commit -> commit.success().isEmpty() ? calls.revision() : store(commit, timeout))
                 .thenApply(revision -> ReportStuckWorkResponse.newBuilder().setRevision(revision).build());
     }
 
     /** The commit needs no fence, because the report of a grant that ends meanwhile does not count. */
-    private static Command.Commit writes(StateMachine state, Namespace namespace, List<Fence> grants,
-            long session) {
+    private static Command.Commit writes(StateMachine state, List<Fence> grants, long session) {
         var records = new StuckRecords(state);
         List<Fence> added = grants.stream().distinct().filter(it -> records.isNew(it, session)).toList();
+        added.stream().collect(Collectors.groupingBy(it -> Namespace.of(it.name())))
+                .forEach((namespace, own) -> checkSpace(records, namespace, own.size()));
+        long nowSeconds = Instant.now().getEpochSecond();
+        return Command.Commit.of(Request.NONE,
+                added.stream().map(it -> StuckRecords.put(it, session, nowSeconds))
+                        .toArray(Operation[]::new));
+    }
+
+    private static void checkSpace(StuckRecords records, Namespace namespace, int added) {
         int max = StuckRecords.NAMESPACE_MAX;
-        if (!added.isEmpty()
-                && records.values(StuckRecords.keys(namespace), max).size() + added.size() > max) {
+        if (records.values(StuckRecords.keys(namespace), max).size() + added > max) {
             throw Errors.refused(new Reply.Refused(Refusal.STATE_QUOTA,
                     "the namespace %s has too many reports of stuck work; allowed: %s; report it again later"
                             .formatted(namespace.name(), max),
                     max));
         }
-        long nowSeconds = Instant.now().getEpochSecond();
-        return Command.Commit.of(Request.NONE,
-                added.stream().map(it -> StuckRecords.put(it, session, nowSeconds))
-                        .toArray(Operation[]::new));
     }
 
     private CompletableFuture<Long> store(Command.Commit commit, Duration timeout) {

@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.OperationResult;
 import dev.synod.node.rpc.SessionKeyFilter;
@@ -10,12 +11,16 @@ import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Converts compares, operations and their results between the API and the state machine. */
 final class Transactions {
     private final RequestFields fields;
     private final Namespace namespace;
+    /** The keys that are compared, put or deleted, as the request has them. */
+    private final List<String> keys = new ArrayList<>();
 
     Transactions(RequestFields fields, Namespace namespace) {
         this.fields = fields;
@@ -31,8 +36,30 @@ final class Transactions {
         return all;
     }
 
+    /**
+     * Clients keep the reads and writes of a transaction by key. With two forms of one key, a read would miss
+     * the write before it.
+     */
+    void refuseKeysInBothForms() {
+        if (fields.scoped().isEmpty()) {
+            return;
+        }
+        Set<String> given = new HashSet<>(keys);
+        for (String key : keys) {
+            if (ScopedNames.isScoped(key) && namespace.resolve(key).name().equals(namespace.name())
+                    && given.contains(ScopedNames.local(key))) {
+                fields.check(); // the message has only valid names
+                fields.invalid("key",
+                        "\"%s\" is also in the transaction as \"%s\"; use one form for each key"
+                                .formatted(key, ScopedNames.local(key)));
+                return;
+            }
+        }
+    }
+
     private Compare compare(String field, dev.synod.coordination.v1.Compare compare) {
         String key = fields.name(namespace, field + ".key", compare.getKey());
+        keys.add(compare.getKey());
         Compare.Relation relation = relation(field + ".relation", compare);
         return switch (compare.getGivenCase()) {
             case CREATE_REVISION -> number(field + ".create_revision", key,
@@ -75,8 +102,9 @@ final class Transactions {
      * One list of operations of a transaction.
      *
      * @param requested for each operation of the client, one for each part of its {@link KeySelection}
+     * @param namespaces for each operation of the client, the namespace in which it shows what it has read
      */
-    record Branch(List<List<? extends Operation>> requested) {
+    record Branch(List<List<? extends Operation>> requested, List<Namespace> namespaces) {
         List<Operation> operations() {
             List<Operation> all = new ArrayList<>(requested.size());
             requested.forEach(all::addAll);
@@ -110,17 +138,18 @@ final class Transactions {
     Branch branch(String field, List<dev.synod.coordination.v1.Operation> operations) {
         fields.atMost(field, operations.size());
         List<List<? extends Operation>> all = new ArrayList<>();
+        List<Namespace> namespaces = new ArrayList<>();
         for (int i = 0; i < operations.size(); i++) {
             all.add(operation(field + "[" + i + "]", operations.get(i)));
+            namespaces.add(namespace.resolve(operations.get(i).getRead().getRange()));
         }
-        return new Branch(all);
+        return new Branch(all, namespaces);
     }
 
     private List<? extends Operation> operation(String field, dev.synod.coordination.v1.Operation operation) {
         return switch (operation.getOperationCase()) {
             case PUT -> List.of(put(field + ".put", operation.getPut()));
-            case DELETE -> KeySelection.of(fields.rangeSet(
-                    namespace, field + ".delete.range", operation.getDelete().getRange())).deletions();
+            case DELETE -> delete(field + ".delete.range", operation.getDelete().getRange());
             case READ -> read(field + ".read", operation.getRead());
             case OPERATION_NOT_SET -> {
                 fields.invalid(field, "has no operation; set one of put, delete and read");
@@ -131,9 +160,17 @@ final class Transactions {
 
     private Operation put(String field, dev.synod.coordination.v1.Operation.Put put) {
         String key = fields.name(namespace, field + ".key", put.getKey());
+        keys.add(put.getKey());
         Bytes value = fields.value(field + ".value", put.getValue());
         return new Operation.Put(key, value,
                 fields.own(field + ".bound_session_id", put.getBoundSessionId()));
+    }
+
+    private List<Operation> delete(String field, dev.synod.coordination.v1.KeyRange range) {
+        if (range.hasKey()) {
+            keys.add(range.getKey());
+        }
+        return KeySelection.of(fields.rangeSet(namespace, field, range)).deletions();
     }
 
     private List<Operation.Range> read(String field, dev.synod.coordination.v1.Operation.Read read) {

@@ -167,10 +167,15 @@ public final class UnaryCalls {
         return remaining == null || remaining.compareTo(unaryTimeout) > 0 ? unaryTimeout : remaining;
     }
 
-    /** Submits a command, and maps its reply with {@code response}; a refusal becomes a status instead. */
-    <T> CompletableFuture<T> submit(Command command, Function<Answer.Replied, T> response) {
-        return coordinator.submit(command, timeout())
-                .thenApply(answer -> response.apply(replied(answer, command)));
+    /**
+     * Checks and submits a command, and maps its reply with {@code response}; a refusal becomes a status
+     * instead.
+     */
+    <T> CompletableFuture<T> submit(RequestFields fields, Command command,
+            Function<Answer.Replied, T> response) {
+        Set<String> scoped = fields.scoped();
+        return coordinator.submit(fields.checked(command), timeout())
+                .thenApply(answer -> response.apply(replied(answer, command, scoped)));
     }
 
     /** Submits a command that may have become unnecessary. The result is false if it was refused. */
@@ -200,9 +205,9 @@ public final class UnaryCalls {
     }
 
     /** The reply to a command. Throws a status for a refusal or a failure. */
-    static Answer.Replied replied(Answer answer, Command command) {
+    static Answer.Replied replied(Answer answer, Command command, Set<String> scoped) {
         return replied(answer instanceof Answer.Replied(long revision, Reply.Refused refused)
-                ? new Answer.Replied(revision, Namespace.shown(refused, command))
+                ? new Answer.Replied(revision, Namespace.shown(refused, command, scoped))
                 : answer);
     }
 

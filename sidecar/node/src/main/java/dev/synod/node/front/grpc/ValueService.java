@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
@@ -58,13 +59,13 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     @Override
     public void getValue(GetValueRequest request, StreamObserver<GetValueResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getKey());
             String key = fields.name(namespace, "key", request.getKey());
             long revision = fields.natural("at_revision", request.getAtRevision());
             Consistency consistency = fields.consistency(request.getRead());
             fields.check();
             var wanted = new Operation.Range(KeyRange.of(key), 1, false);
-            boolean isOfJob = request.getKey().startsWith(JobRecord.KEY_PREFIX);
+            boolean isOfJob = ScopedNames.local(request.getKey()).startsWith(JobRecord.KEY_PREFIX);
             return calls.read(fields, consistency, state -> {
                 Reply.Ranged ranged = ranged(state, wanted, revision);
                 var response = GetValueResponse.newBuilder().setRevision(ranged.revision());
@@ -89,7 +90,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     @Override
     public void listValues(ListValuesRequest request, StreamObserver<ListValuesResponse> out) {
         calls.answer(out, fields -> {
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getRange());
             KeyRange range = fields.range(namespace, "range", request.getRange());
             int size = fields.pageSizeOrAll(request.getPageSize());
             long asked = fields.natural("at_revision", request.getAtRevision());
@@ -142,7 +143,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Command.Commit command = request.hasIfModRevision()
                     ? onlyAt(of, key, at, operation, fences)
                     : new Command.Commit(of, List.of(), List.of(operation), List.of(), fences);
-            return calls.submit(fields.checked(command), replied -> {
+            return calls.submit(fields, command, replied -> {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 checkAt(committed, request.getKey(), at);
                 return PutValueResponse.newBuilder().setRevision(committed.revision()).build();
@@ -162,7 +163,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Command.Commit command = request.hasIfModRevision()
                     ? onlyAt(of, key, at, operation, fences)
                     : new Command.Commit(of, List.of(), List.of(operation), List.of(), fences);
-            return calls.submit(fields.checked(command), replied -> {
+            return calls.submit(fields, command, replied -> {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 checkAt(committed, request.getKey(), at);
                 return DeleteValueResponse.newBuilder()
@@ -201,7 +202,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
             var command =
                     new Command.Commit(of, List.of(), KeySelection.of(range).deletions(), List.of(), fences);
-            return calls.submit(fields.checked(command), replied -> {
+            return calls.submit(fields, command, replied -> {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 return DeleteRangeResponse.newBuilder()
                         .setDeleted(Transactions.deleted(committed.outcomes()))
@@ -222,16 +223,20 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         List<Compare> compares = transactions.compares(request.getComparesList());
         Transactions.Branch success = transactions.branch("success", request.getSuccessList());
         Transactions.Branch failure = transactions.branch("failure", request.getFailureList());
+        transactions.refuseKeysInBothForms();
         List<Fence> fences = fields.fences(namespace, request.getFencesList());
         Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
         var command = new Command.Commit(of, compares, success.operations(), failure.operations(), fences);
-        return calls.submit(fields.checked(command), replied -> {
+        return calls.submit(fields, command, replied -> {
             Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
             var response = CommitResponse.newBuilder()
                     .setSucceeded(committed.succeeded())
                     .setRevision(committed.revision());
-            for (Outcome outcome : (committed.succeeded() ? success : failure).joined(committed.outcomes())) {
-                response.addResults(Transactions.result(namespace, outcome, fields.keyFilter()));
+            Transactions.Branch branch = committed.succeeded() ? success : failure;
+            List<Outcome> outcomes = branch.joined(committed.outcomes());
+            for (int i = 0; i < outcomes.size(); i++) {
+                response.addResults(
+                        Transactions.result(branch.namespaces().get(i), outcomes.get(i), fields.keyFilter()));
             }
             return response.build();
         });
@@ -245,7 +250,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
             if (revision <= 0) {
                 fields.invalid("keep_from_revision", "is " + revision + "; allowed: 1 and more");
             }
-            return calls.submit(fields.checked(new Command.Compact(revision)),
+            return calls.submit(fields, new Command.Compact(revision),
                     replied -> CompactHistoryResponse.newBuilder().setRevision(replied.revision()).build());
         });
     }
@@ -254,7 +259,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     public void watchValues(WatchValuesRequest request, StreamObserver<WatchValuesResponse> out) {
         Watch.open((ServerCallStreamObserver<WatchValuesResponse>) out, backlog, coordinator, () -> {
             var fields = calls.fields();
-            Namespace namespace = fields.namespace(request.getNamespace());
+            Namespace namespace = fields.namespace(request.getNamespace()).resolve(request.getRange());
             KeyRange range = fields.range(namespace, "range", request.getRange());
             long from = fields.natural("start_revision", request.getStartRevision());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());

@@ -33,7 +33,7 @@ final class IdleJobsTest {
     }
 
     private IdleJobs find(String after) {
-        return IdleJobs.find(jobs, jobs.keyPrefixes(""), after, 60, "");
+        return IdleJobs.find(jobs, jobs.keyPrefixes(""), after, 60, "", false);
     }
 
     @Test
