@@ -164,9 +164,11 @@ spec:
                     maxItems: 320
                     type: "array"
                   zookeeper:
-                    description: "Rules for ZooKeeper's port. If not set, the port\
-                      \ denies everything once spec.access.rules has a rule. Until\
-                      \ then it is open, except to teams with their own Synod namespace."
+                    description: "Rules for ZooKeeper's port. Once this is set or\
+                      \ spec.access.rules has a rule, each port denies what no rule\
+                      \ allows. A team with its own Synod namespace always has the\
+                      \ nodes below /teams/SYNOD-NAMESPACE, and needs a rule for any\
+                      \ other."
                     properties:
                       mode:
                         description: "Enforce or Audit, for this port only. If not\

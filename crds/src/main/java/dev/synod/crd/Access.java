@@ -31,9 +31,9 @@ public record Access(
                 log says that they would be refused. Teams stay separate in both modes. If not set, \
                 Enforce.""") @Nullable Mode mode,
         @JsonPropertyDescription("""
-                Rules for ZooKeeper's port. If not set, the port denies everything once \
-                spec.access.rules has a rule. Until then it is open, except to teams with their own Synod \
-                namespace.""") @Nullable ZooKeeper zookeeper) {
+                Rules for ZooKeeper's port. Once this is set or spec.access.rules has a rule, each port \
+                denies what no rule allows. A team with its own Synod namespace always has the nodes below \
+                /teams/SYNOD-NAMESPACE, and needs a rule for any other.""") @Nullable ZooKeeper zookeeper) {
     /** Maximum number of rules: one for each of 256 allowed namespaces, and 64 more. */
     static final int RULES_MAX = 320;
 

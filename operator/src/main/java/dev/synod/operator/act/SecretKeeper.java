@@ -1,7 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.Agents;
-import dev.synod.crd.CoordinationClusterStatus.Team;
+import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Tls;
 import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.AgentCertificate;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class SecretKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(SecretKeeper.class);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
+    static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
     /**
      * The maximum number of steps: the authority, two for its certificates, and one for a concurrent change.
      */
@@ -58,6 +58,7 @@ public final class SecretKeeper {
     private final CertificateProblems problems;
     private final RequestedSecrets requested;
     private final Map<Names, Kept> kept = new ConcurrentHashMap<>();
+    private final Map<Names, TeamKeeper.Chosen> chosen = new ConcurrentHashMap<>();
 
     /** Creates keys with {@code random}. */
     public SecretKeeper(KubernetesClient client, CertificateRequests requests, CertificateProblems problems,
@@ -151,10 +152,9 @@ public final class SecretKeeper {
      * The keeper of the teams for one pass. Its result belongs into the input of {@link #keep}.
      *
      * @param isCreated whether the cluster has its bootstrap record or its members
-     * @param reported the teams in the status; null if there are none
      */
-    public TeamKeeper teams(DesiredObjects desired, boolean isCreated, @Nullable List<Team> reported) {
-        return new TeamKeeper(client, desired, isCreated, reported);
+    public TeamKeeper teams(CoordinationCluster cluster, DesiredObjects desired, boolean isCreated) {
+        return new TeamKeeper(client, cluster, desired, isCreated, chosen, clock.instant());
     }
 
     /** By team, the Synod namespaces that its bindings ask for; empty if they are not known now. */
@@ -196,6 +196,7 @@ public final class SecretKeeper {
     /** Deletes the results for a cluster that no longer exists. */
     public void forget(Names names) {
         kept.remove(names);
+        chosen.remove(names);
         agents.forget(names);
         requests.forget(names);
         problems.forget(names);

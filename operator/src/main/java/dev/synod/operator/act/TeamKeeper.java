@@ -1,6 +1,7 @@
 package dev.synod.operator.act;
 
 import dev.synod.crd.Agents.Allowed;
+import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus.Team;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
@@ -11,6 +12,7 @@ import dev.synod.operator.model.Teams;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which teams the members of a cluster are to accept, and records their Synod namespaces before the
  * members get them. A team that the record lacks is looked up in the Secret of the members, and then in the
- * status. A cluster without teams costs no request. An instance serves one pass.
+ * status. A cluster without teams costs no request, and an unchanged one is read again after a minute. An
+ * instance serves one pass.
  */
 public final class TeamKeeper {
     private final KubernetesClient client;
@@ -29,14 +32,26 @@ public final class TeamKeeper {
     private final Names names;
     private final boolean isCreated;
     private final @Nullable List<Team> reported;
+    private final @Nullable Long generation;
+    private final Map<Names, Chosen> recent;
+    private final Instant now;
 
-    TeamKeeper(KubernetesClient client, DesiredObjects desired, boolean isCreated,
-            @Nullable List<Team> reported) {
+    /** The last result for a cluster, and the time until which it is used for the same input. */
+    record Chosen(Input input, Teams teams, Instant until) {}
+
+    /** The generation also shows a change that another operator has applied, and a user has taken back. */
+    record Input(String owner, @Nullable Long generation, TeamChoice.@Nullable Situation situation) {}
+
+    TeamKeeper(KubernetesClient client, CoordinationCluster cluster, DesiredObjects desired,
+            boolean isCreated, Map<Names, Chosen> recent, Instant now) {
         this.client = client;
         this.desired = desired;
         this.names = desired.names();
         this.isCreated = isCreated;
-        this.reported = reported;
+        this.reported = cluster.getStatus() == null ? null : cluster.getStatus().teams();
+        this.generation = cluster.getMetadata().getGeneration();
+        this.recent = recent;
+        this.now = now;
     }
 
     /**
@@ -49,6 +64,16 @@ public final class TeamKeeper {
         if (desired.spec().agents().allow().isEmpty()) {
             return Teams.of(List.of());
         }
+        Input input = new Input(desired.owner().getUid(), generation, situation);
+        Chosen chosen = recent.remove(names);
+        if (chosen == null || !chosen.input().equals(input) || !now.isBefore(chosen.until())) {
+            chosen = new Chosen(input, choose(situation), now.plus(SecretKeeper.LOOK_AGAIN));
+        }
+        recent.put(names, chosen);
+        return chosen.teams();
+    }
+
+    private Teams choose(TeamChoice.@Nullable Situation situation) {
         ConfigMap stored = record();
         Map<String, Allowed> listed = listedInSecret().orElseGet(() -> listedBeforeLoss(stored));
         Map<String, Optional<String>> known = known(stored, listed);

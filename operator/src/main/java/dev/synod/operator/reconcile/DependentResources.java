@@ -1,7 +1,6 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Member;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.SecretKeeper;
@@ -108,10 +107,8 @@ final class DependentResources {
      * @param shared the Synod namespace for agents; null if the spec is not applied, so no team is added
      */
     private @Nullable Teams keepTeams(ObservedObjects objects, @Nullable String shared) {
-        CoordinationClusterStatus status = cluster.getStatus();
-        TeamKeeper keeper = tools.secrets().teams(desired,
-                objects.bootstrap() != null || objects.voters() != null,
-                status == null ? null : status.teams());
+        boolean isCreated = objects.bootstrap() != null || objects.voters() != null;
+        TeamKeeper keeper = tools.secrets().teams(cluster, desired, isCreated);
         Teams kept = attempt(() -> keeper.keep(shared == null ? null : situation(objects, shared)));
         return kept == null ? attempt(keeper::withoutNew) : kept;
     }

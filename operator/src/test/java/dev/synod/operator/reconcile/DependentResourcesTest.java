@@ -157,6 +157,26 @@ final class DependentResourcesTest {
         assertThat(allowed()).isEqualTo(Map.of("a", "a a"));
     }
 
+    @Test
+    void theRecordIsReadOnlyAfterAChangeOrAMinute() {
+        isCreated(teams("", "a"));
+        Keepers keepers = Keepers.of(api.client, () -> now);
+        pass(teams("", "a"), keepers);
+        api.reads.clear();
+        pass(teams("", "a"), keepers);
+        assertThat(api.reads).doesNotContain(RECORD, SECRETS + "orders-member-tls");
+
+        CoordinationCluster changed = teams("", "b");
+        changed.getMetadata().setGeneration(2L);
+        pass(changed, keepers);
+        assertThat(allowed()).containsOnlyKeys("b");
+
+        api.has(RECORD, null);
+        now = now.plus(Duration.ofMinutes(1));
+        pass(changed, keepers);
+        assertThat(api.stored()).containsKey(RECORD);
+    }
+
     /** That release has written the line {@code a a}, and no record. */
     private void listedByTheLastRelease() {
         CoordinationCluster cluster = teams("", "a");
@@ -207,8 +227,11 @@ final class DependentResourcesTest {
     }
 
     private DependentResources.Kept pass(CoordinationCluster cluster) {
+        return pass(cluster, Keepers.of(api.client, () -> now));
+    }
+
+    private DependentResources.Kept pass(CoordinationCluster cluster, Keepers keepers) {
         ApiReader reader = new ApiReader(api.client, () -> now);
-        Keepers keepers = Keepers.of(api.client, () -> now);
         CertificateProblems problems = keepers.problems();
         SecureRandom random = new SecureRandom();
         Pass.Tools tools = new Pass.Tools(reader, new Recheck(reader),
