@@ -9,6 +9,7 @@ import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StateMachine;
+import dev.synod.state.StoredReplies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -26,12 +27,16 @@ import org.jspecify.annotations.Nullable;
  *   <li>The last eighth is reserved for sessions, locks and elections, so that an application can still lock
  *   when values have filled the rest.
  *   <li>Once three quarters of a limit are used, a namespace that already has an equal share or more cannot
- *   grow. A single namespace may use all the space. For values, that begins at 66 % of the state, so the
+ *   grow. A lone namespace may use all the space. For values, that begins at 66 % of the state, so the
  *   alert {@code SynodStateNearlyFull} must fire below that. Some history does not count.
  *   <li>A job that exists may use half of the reserve, because a run needs hardly any lasting space. A run
  *   starts, and a queue grows, only while its namespace is within the share for locks.
  *   <li>The end of a run needs no share, and may use the whole reserve. If it had the same limits as the
  *   start, a run could start just below them, fail to store its outcome, and be repeated.
+ *   <li>Separate teams have a share before they store anything, and their nodes count as values.
+ *   <li>Sessions and stored replies have no namespace. Once three quarters of the state are used, those of a
+ *   Kubernetes namespace may only take a small part. Against the first rule, that also stops a session that
+ *   does not acknowledge the replies to its deletions.
  * </ol>
  */
 final class Admission {
@@ -44,11 +49,20 @@ final class Admission {
     /** Locks are shared among at most this many namespaces, because abandoned ones would leave no share. */
     private static final int LOCK_SHARES_MAX = 16;
 
+    /** Teams that store nothing raise the number of shares to at most this. */
+    private static final int IDLE_SHARES_MAX = 16;
+
     /** More than the largest record of a job needs. */
     private static final int JOB_COMMAND_BYTES_MAX = 16 << 10;
 
     /** More memory than a lock or a session needs. */
     private static final int SMALL_BYTES = 4 << 10;
+
+    /** The sessions of a team, and its stored replies, may each take one part of this many. */
+    private static final int TEAM_PART = 32;
+
+    /** More memory than the replies take that a client has had no time to acknowledge. */
+    private static final int UNACKNOWLEDGED_BYTES = 1 << 10;
 
     /** A command that was admitted, with the bytes that it adds to the state. */
     private record Admitted(Growth growth, int bytes) {}
@@ -105,8 +119,9 @@ final class Admission {
         Growth growth = context.state().growthOf(command);
         // Only the stored reply to a read is much larger than its command.
         context.work.read(growth.memoryBytes() - 2L * command.length() - SMALL_BYTES);
-        String reason = growth.grows() ? reasonAgainst(growth, command.length()) : null;
-        if (reason == null || isRepeat(growth) || fitsAsJob(growth, command)) {
+        String ofTeam = reasonAgainstTeam(growth);
+        String reason = ofTeam == null && growth.grows() ? reasonAgainst(growth, command.length()) : ofTeam;
+        if (reason == null || isRepeat(growth) || ofTeam == null && fitsAsJob(growth, command)) {
             next.add(admitted(growth, command));
             return null;
         }
@@ -169,11 +184,12 @@ final class Admission {
 
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
         StateMachine state = context.state();
-        if (growth.kind() == Growth.Kind.CHECKED_BY_STORE) {
+        boolean isOfStore = growth.kind() == Growth.Kind.CHECKED_BY_STORE;
+        if (isOfStore && (growth.namespaces().isEmpty() || context.separateTeams == 0)) {
             return reasonAgainstStore(state);
         }
         long bytesMax = limitFor(growth, state.bytesMax());
-        long bytes = state.bytes() + bytesUnderWay;
+        long bytes = state.bytes() + bytesUnderWay + (isOfStore ? state.overheadBytes() : 0);
         if (bytes + commandBytes > bytesMax) {
             return """
                     the state has %s bytes of data, and %s are allowed for %s; delete values, release locks, \
@@ -193,6 +209,34 @@ final class Admission {
                 || isNearlyFull(memory, state.historyMemoryBytes(), memoryMax);
         int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
         return nearlyFull ? reasonAgainstShares(growth, (long) (memory / used), sharesMax) : null;
+    }
+
+    private @Nullable String reasonAgainstTeam(Growth growth) {
+        StateMachine state = context.state();
+        long memoryMax = Limits.memoryMax(state.bytesMax());
+        if (!isNearlyFull(state.bytes() + bytesUnderWay, state.historyBytes(), state.bytesMax())
+                && !isNearlyFull(state.memoryBytes() + memoryUnderWay, state.historyMemoryBytes(),
+                        memoryMax)) {
+            return null;
+        }
+        long share = memoryMax / TEAM_PART;
+        long sessions = state.sessionMemoryBytesOf(growth.newSessionOf());
+        if (sessions > share) {
+            return """
+                    the state is nearly full, and the sessions of the Kubernetes namespace %s take %s bytes \
+                    of memory; allowed: %s; close sessions, or raise the size of the state"""
+                    .formatted(growth.newSessionOf(), sessions, share);
+        }
+        StoredReplies replies =
+                growth.request().isRemembered() ? state.repliesBeyond(share, growth.request()) : null;
+        if (replies == null
+                || replies.sessionBytes() <= UNACKNOWLEDGED_BYTES && growth.memoryBytes() <= SMALL_BYTES) {
+            return null;
+        }
+        return """
+                the state is nearly full, and the stored replies of the Kubernetes namespace %s take %s \
+                bytes of memory; allowed: %s; send acked_below, or close sessions"""
+                .formatted(replies.team(), replies.teamBytes(), share);
     }
 
     /**
@@ -229,6 +273,12 @@ final class Admission {
         StateMachine state = context.state();
         long own = state.memoryBytesOf(namespace);
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
+        if (context.separateTeams > 0) {
+            own += state.storeMemoryBytesOf(namespace);
+            // One more stands for all other clients, and for the next team. Hundreds of teams that store
+            // nothing must not make the share tiny.
+            namespaces = Math.max(namespaces, Math.min(context.separateTeams + 1, IDLE_SHARES_MAX));
+        }
         long share = max / Math.min(namespaces, sharesMax);
         if (namespaces == 1 || own + growth.memoryBytes() <= share) {
             return null;

@@ -363,6 +363,14 @@ public final class Member {
         return next;
     }
 
+    /**
+     * Sets how many teams have their own Synod namespace. As the leader, the member keeps a share of the
+     * state for them, also before they store anything. Call it between steps.
+     */
+    public void separateTeams(int count) {
+        context.separateTeams = count;
+    }
+
     /** The state as far as this member has applied it; to be read only, between steps. */
     public StateMachine state() {
         return context.state();

@@ -23,6 +23,9 @@ final class MemberContext {
     final MemberTimers timers;
     final Replica replica;
     final StepWork work;
+    /** See {@link Member#separateTeams}. */
+    int separateTeams;
+
     private final UUID cluster;
     private final Consumer<Effects> afterProtocol;
     private final Runnable onFault;

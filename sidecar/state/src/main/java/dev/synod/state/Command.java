@@ -90,8 +90,9 @@ public sealed interface Command extends Decoded, Fields.Listed {
 
         @Override
         public Growth growth(Quota quota) {
-            return new Growth(Request.NONE, List.of(), Growth.Kind.KEEPS_ALIVE,
-                    Footprint.ofSession(new Session(0, 0, identity, labels, secretHash, 0, 0)));
+            var session = new Session(0, 0, identity, labels, secretHash, 0, 0);
+            return new Growth(Request.NONE, List.of(), Growth.Kind.KEEPS_ALIVE, Footprint.ofSession(session),
+                    session.team());
         }
     }
 

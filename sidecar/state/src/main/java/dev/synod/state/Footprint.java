@@ -1,6 +1,8 @@
 package dev.synod.state;
 
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /**
@@ -39,6 +41,9 @@ final class Footprint {
     private static final int NAMESPACE_BYTES = 32 + 16 + STRING_BYTES;
 
     private final TreeMap<String, Long> byNamespace = new TreeMap<>();
+    /** Apart from the others, because a client of a store can make up any number of these namespaces. */
+    private final Map<String, Long> inStores = new HashMap<>();
+    private final Map<String, Long> sessionsByTeam = new HashMap<>();
     private long total;
 
     /** Bytes of memory that all elements take. */
@@ -49,6 +54,16 @@ final class Footprint {
     /** Bytes of memory that the locks, elections and values of a namespace take. */
     long of(String namespace) {
         return byNamespace.getOrDefault(namespace, 0L);
+    }
+
+    /** Bytes of memory that stores take for a namespace. */
+    long inStores(String namespace) {
+        return inStores.getOrDefault(namespace, 0L);
+    }
+
+    /** Bytes of memory that the sessions of a {@linkplain Session#team team} take. */
+    long ofSessions(String team) {
+        return sessionsByTeam.getOrDefault(team, 0L);
     }
 
     /** How many namespaces have a lock, an election or a value. */
@@ -73,6 +88,20 @@ final class Footprint {
         total += bytes;
     }
 
+    /** Counts memory that a store has taken or freed for a namespace, which may be empty. */
+    void changeInStore(String namespace, long bytes) {
+        int before = inStores.size();
+        count(inStores, namespace, bytes);
+        total += bytes + (inStores.size() - before) * ofNamespace(namespace);
+    }
+
+    /** Changes a sum. There is none for the empty key, and none that is 0. */
+    static void count(Map<String, Long> sums, String key, long bytes) {
+        if (!key.isEmpty()) {
+            sums.merge(key, bytes, (before, more) -> before + more == 0 ? null : before + more);
+        }
+    }
+
     /** Counts memory that a lock, an election or a value has taken or freed. */
     void change(String name, long bytes) {
         String namespace = namespaceOf(name);
@@ -87,6 +116,9 @@ final class Footprint {
     }
 
     private void change(Element element, long bytes) {
+        if (element instanceof Element.OfSession of) {
+            count(sessionsByTeam, of.session().team(), bytes);
+        }
         String name = element.place().name();
         if (name.isEmpty()) {
             change(bytes);

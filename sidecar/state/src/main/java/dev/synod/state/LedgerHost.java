@@ -48,6 +48,11 @@ record LedgerHost(Ledger ledger, Sessions sessions) implements StoreHost {
     }
 
     @Override
+    public void countMemory(String namespace, long bytes) {
+        ledger.tally().footprint().changeInStore(namespace, bytes);
+    }
+
+    @Override
     public boolean isFull(long overheadBytes) {
         return ledger.tally().bytes() + overheadBytes > ledger.stateBytesMax();
     }

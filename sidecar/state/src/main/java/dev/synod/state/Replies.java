@@ -2,6 +2,7 @@ package dev.synod.state;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -16,6 +17,8 @@ final class Replies {
     private final Ledger ledger;
     private final Sessions sessions;
     private final TreeMap<Long, TreeMap<Long, Bytes>> bySession = new TreeMap<>();
+    /** The memory of the replies by {@linkplain Session#team team}. It is not part of the replicated state. */
+    private final Map<String, Long> byTeam = new HashMap<>();
 
     Replies(Ledger ledger, Sessions sessions) {
         this.ledger = ledger;
@@ -81,25 +84,56 @@ final class Replies {
     private void put(long session, long request, Bytes reply) {
         keptOf(session).put(request, reply);
         ledger.add(new Element.OfReply(session, request, reply));
+        Footprint.count(byTeam, teamOf(session), Footprint.ofReply(reply.length()));
+    }
+
+    private String teamOf(long id) {
+        Session session = sessions.find(id);
+        return session == null ? "" : session.team();
+    }
+
+    /** What stays stored after a request; null if its team stores no more than {@code bytesMax} anyway. */
+    @Nullable
+    StoredReplies beyond(long bytesMax, Request request) {
+        String team = teamOf(request.session());
+        long ofTeam = byTeam.getOrDefault(team, 0L);
+        if (ofTeam <= bytesMax) {
+            return null;
+        }
+        long ofSession = 0;
+        for (var reply : bySession.getOrDefault(request.session(), new TreeMap<>()).entrySet()) {
+            long bytes = Footprint.ofReply(reply.getValue().length());
+            if (reply.getKey() < request.ackedBelow()) {
+                ofTeam -= bytes;
+            } else {
+                ofSession += bytes;
+            }
+        }
+        return ofTeam <= bytesMax ? null : new StoredReplies(team, ofTeam, ofSession);
     }
 
     private NavigableMap<Long, Bytes> keptOf(long session) {
         return bySession.computeIfAbsent(session, id -> new TreeMap<>());
     }
 
-    /** Removes the replies of a session that ended. */
+    /** Removes the replies of a session that is about to end. */
     void end(long session) {
         TreeMap<Long, Bytes> kept = bySession.remove(session);
         if (kept != null) {
-            kept.forEach((request, reply) -> ledger.remove(new Element.OfReply(session, request, reply)));
+            kept.forEach((request, reply) -> drop(session, request, reply));
         }
     }
 
     private void dropBelow(long request, long session, NavigableMap<Long, Bytes> kept) {
         while (!kept.isEmpty() && kept.firstKey() < request) {
             Map.Entry<Long, Bytes> reply = kept.pollFirstEntry();
-            ledger.remove(new Element.OfReply(session, reply.getKey(), reply.getValue()));
+            drop(session, reply.getKey(), reply.getValue());
         }
+    }
+
+    private void drop(long session, long request, Bytes reply) {
+        ledger.remove(new Element.OfReply(session, request, reply));
+        Footprint.count(byTeam, teamOf(session), -Footprint.ofReply(reply.length()));
     }
 
     void restore(Element.OfReply element) {

@@ -19,6 +19,19 @@ public record Session(
         long id, int ttlMillis, String identity, List<Label> labels, Bytes secretHash, long attachGeneration,
         long ackedBelow) {
 
+    /**
+     * The Kubernetes namespace of its client; empty if it has none. A client that uses all labels leaves no
+     * space for that one, so all such clients count as one team.
+     */
+    String team() {
+        for (Label label : labels) {
+            if (label.key().equals(Label.KUBERNETES_NAMESPACE)) {
+                return label.value();
+            }
+        }
+        return labels.size() < Limits.LABELS_MAX ? "" : "(unknown)";
+    }
+
     Session attached() {
         return new Session(id, ttlMillis, identity, labels, secretHash, attachGeneration + 1, ackedBelow);
     }

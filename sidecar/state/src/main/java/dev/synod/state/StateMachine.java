@@ -188,8 +188,8 @@ public final class StateMachine {
      * not see them.
      */
     private void end(long id, Cause cause) {
-        sessions.end(id, cause);
         replies.end(id);
+        sessions.end(id, cause);
         values.end(id);
         stores.forEach(store -> store.end(id));
         locks.end(id, cause);
@@ -215,7 +215,7 @@ public final class StateMachine {
     // Estimates.
 
     /**
-     * What a command would add to the state if it were applied now; {@link Growth#NONE} for a command that
+     * What a command would add to the state if it were applied now; no bytes for a command that
      * adds nothing, for a request that was carried out before, and for bytes that are no command.
      */
     public Growth growthOf(Bytes command) {
@@ -226,6 +226,9 @@ public final class StateMachine {
             return Growth.NONE;
         }
         Growth growth = c.growth(quota);
+        if (growth == null && c instanceof Command.OfClient of && of.request().isRemembered()) {
+            return new Growth(of.request(), List.of(), Growth.Kind.KEEPS_ALIVE, 0); // its reply is stored
+        }
         return growth == null ? Growth.NONE : growth;
     }
 
@@ -311,6 +314,21 @@ public final class StateMachine {
     /** The memory of the locks, elections and values of a namespace. */
     public long memoryBytesOf(String namespace) {
         return ledger.tally().footprint().of(namespace);
+    }
+
+    /** The memory that stores take for a namespace, in addition to {@link #memoryBytesOf}. */
+    public long storeMemoryBytesOf(String namespace) {
+        return ledger.tally().footprint().inStores(namespace);
+    }
+
+    /** The memory of the sessions of a Kubernetes namespace. */
+    public long sessionMemoryBytesOf(String team) {
+        return ledger.tally().footprint().ofSessions(team);
+    }
+
+    /** The replies that stay stored after a request, if those of its team take more than this memory. */
+    public @Nullable StoredReplies repliesBeyond(long bytesMax, Request request) {
+        return replies.beyond(bytesMax, request);
     }
 
     /** The number of namespaces with a lock, an election or a value. */

@@ -43,6 +43,11 @@ public interface StoreHost {
      */
     void countMemory(long bytes);
 
+    /** Counts such memory also towards the share of a Synod namespace, unless that is empty. */
+    default void countMemory(String namespace, long bytes) {
+        countMemory(bytes);
+    }
+
     /**
      * Whether the state is larger than its limit.
      *

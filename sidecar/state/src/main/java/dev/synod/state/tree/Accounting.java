@@ -44,15 +44,15 @@ final class Accounting {
         return new SortedPages(host.pages());
     }
 
-    void addRow(Table.Kind kind, ByteWriter row) {
-        host.countMemory(SortedPages.memoryOf(row.size()));
+    void addRow(Table.Kind kind, Key key, ByteWriter row) {
+        host.countMemory(key.team(), SortedPages.memoryOf(row.size()));
         if (kind == Table.Kind.ELEMENTS) {
             add(row);
         }
     }
 
-    void removeRow(Table.Kind kind, Cursor row) {
-        host.countMemory(-SortedPages.memoryOf(row.length()));
+    void removeRow(Table.Kind kind, Key key, Cursor row) {
+        host.countMemory(key.team(), -SortedPages.memoryOf(row.length()));
         if (kind == Table.Kind.ELEMENTS) {
             remove(row.read());
         }

@@ -55,6 +55,11 @@ final class Key implements Probe, Comparable<Key> {
         return name;
     }
 
+    /** See {@link Paths#teamOf}. */
+    String team() {
+        return group.equals(Paths.TEAMS) ? name : Paths.teamOf(group);
+    }
+
     /** The number of bytes of a row that belong to the key. */
     int length() {
         return start.size();

@@ -96,10 +96,10 @@ final class Table {
         last = null;
         before.computeIfAbsent(key, first -> exists ? Bytes.of(row.copy(0, row.length())) : Bytes.EMPTY);
         if (exists) {
-            accounting.removeRow(kind, row);
+            accounting.removeRow(kind, key, row);
         }
         if (next != null) {
-            accounting.addRow(kind, next);
+            accounting.addRow(kind, key, next);
         }
         if (exists && next != null) {
             row.replace(next, key.length());

@@ -12,13 +12,17 @@ import static dev.synod.state.tree.TreeCommandTypes.UNNUMBERED_IMPORT;
 import static dev.synod.state.tree.TreeCommandTypes.WRITE;
 
 import dev.synod.bytes.ByteReader;
+import dev.synod.bytes.Bytes;
 import dev.synod.state.CommandHead;
 import dev.synod.state.CommandType;
 import dev.synod.state.Fields;
 import dev.synod.state.Growth;
 import dev.synod.state.Reply;
+import dev.synod.state.Request;
 import dev.synod.state.StoreCommand;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** A command for the tree of nodes. The tree checks the size of the state itself, for each transaction. */
@@ -68,14 +72,32 @@ public sealed interface TreeCommand extends StoreCommand {
 
         @Override
         public @Nullable Growth growth() {
+            boolean enlarges = false;
+            Set<String> teams = new TreeSet<>();
+            long bytes = 0;
             for (List<TreeOperation> transaction : transactions) {
                 for (TreeOperation operation : transaction) {
                     if (operation.enlarges()) {
-                        return Growth.CHECKED_BY_STORE;
+                        enlarges = true;
+                        teams.add(Paths.teamOf(operation.path()));
+                        bytes += Paths.memoryOf(operation.path()) + dataBytes(operation);
                     }
                 }
             }
-            return null;
+            teams.remove("");
+            if (teams.isEmpty()) {
+                return enlarges ? Growth.CHECKED_BY_STORE : null;
+            }
+            return new Growth(Request.NONE, List.copyOf(teams), Growth.Kind.CHECKED_BY_STORE, bytes);
+        }
+
+        private static int dataBytes(TreeOperation operation) {
+            Bytes data = switch (operation) {
+                case TreeOperation.Create o -> o.data();
+                case TreeOperation.SetData o -> o.data();
+                default -> null;
+            };
+            return data == null ? 0 : data.length();
         }
     }
 
