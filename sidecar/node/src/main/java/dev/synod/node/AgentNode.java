@@ -91,7 +91,8 @@ public final class AgentNode implements Running {
         runtime.steps().bindTo(metrics.registry());
         AtomicBoolean draining = new AtomicBoolean();
         Agent agent = new Agent(settings.api(),
-                new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList()),
+                new AgentSettings(settings.members().stream().map(HostPort::unresolved).toList(),
+                        settings.text(Setting.DEFAULT_NAMESPACE)),
                 security::client, runtime.loop());
         ServiceRegistry served = new ServiceRegistry();
         FrontEndContext sidecar = new FrontEndContext(settings, agent, runtime.loops(), metrics, served);

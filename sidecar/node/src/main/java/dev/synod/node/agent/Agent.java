@@ -20,6 +20,7 @@ import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Methods;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.SidecarStatus;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -68,7 +69,8 @@ public final class Agent implements ServedApi, AutoCloseable {
         this.driver = new CoreDriver(agent, upstream, eventLoop, settings.unaryTimeout());
         this.common = new CommonApi(settings, this::connected, eventLoop);
         this.backlog = common.backlog();
-        var forwarding = new Forwarding(driver, common::keyFilter, backlog);
+        var namespace = new DefaultNamespace(agent.defaultNamespace());
+        var forwarding = new Forwarding(driver, common::keyFilter, backlog, namespace);
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
@@ -78,7 +80,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(GroupServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(AccessServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(OverviewServiceGrpc.getServiceDescriptor()));
-        all.add(HoldService.of(all, common, settings, eventLoop));
+        all.add(ServerInterceptors.intercept(HoldService.of(all, common, settings, eventLoop), namespace));
         this.services = Methods.declared(all);
         eventLoop.execute(() -> happened(new AgentEvent.Tick()));
     }

@@ -50,6 +50,11 @@ final class ForwardedMethod {
         return field == null ? 0 : field.getNumber() << 3 | wireType;
     }
 
+    /** The tag of the field {@code namespace} of the request; 0 if it has none. */
+    int namespaceTag() {
+        return tag("namespace", WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    }
+
     MethodDescriptor<byte[], byte[]> descriptor() {
         return descriptor;
     }

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Services whose methods are forwarded to a member without decoding. */
 final class Forwarding {
@@ -70,6 +71,7 @@ final class Forwarding {
     private final CoreDriver driver;
     private final Supplier<SessionKeyFilter> application;
     private final Backlog backlog;
+    private final DefaultNamespace namespace;
     private final CallWindow window;
     private final StreamAnswers.Copies copies = new StreamAnswers.Copies();
 
@@ -78,7 +80,9 @@ final class Forwarding {
      *
      * @param application returns the application of the current call
      */
-    Forwarding(CoreDriver driver, Supplier<SessionKeyFilter> application, Backlog backlog) {
+    Forwarding(CoreDriver driver, Supplier<SessionKeyFilter> application, Backlog backlog,
+            DefaultNamespace namespace) {
+        this.namespace = namespace;
         this.driver = driver;
         this.application = application;
         this.backlog = backlog;
@@ -119,11 +123,13 @@ final class Forwarding {
         private final ForwardedMethod method;
         private final Function<byte[], Message> parser;
         private final CallKind kind;
+        private final UnaryOperator<byte[]> withNamespace;
 
         Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
             this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
             this.method = new ForwardedMethod(method);
             this.kind = Methods.of(method).kind();
+            this.withNamespace = namespace.inField(this.method.namespaceTag());
         }
 
         /** A release only waits for earlier calls of its own application, which may need the lock. */
@@ -157,7 +163,7 @@ final class Forwarding {
             }
             var forwarded = new ForwardedCall(driver, app, method, application.get(), resumes);
             Uncaught.then(ended, over -> forwarded.onCancel());
-            forwarded.onMessage(request);
+            forwarded.onMessage(withNamespace.apply(request));
             Runnable start = forwarded::onHalfClose;
             if (usesWindow()) {
                 window.enter(application.get().name(), ended, Context.current().wrap(start));

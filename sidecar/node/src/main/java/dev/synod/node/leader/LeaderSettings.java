@@ -32,9 +32,10 @@ public final class LeaderSettings {
     }
 
     static String namespace(Settings settings) {
-        return isSet(settings, Setting.ELECTION_NAMESPACE)
-                ? settings.text(Setting.ELECTION_NAMESPACE)
-                : "default";
+        Setting given = isSet(settings, Setting.ELECTION_NAMESPACE)
+                ? Setting.ELECTION_NAMESPACE
+                : Setting.DEFAULT_NAMESPACE;
+        return isSet(settings, given) ? settings.text(given) : "default";
     }
 
     /** The addresses to which the gate connects. */

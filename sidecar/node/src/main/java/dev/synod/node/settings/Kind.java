@@ -49,6 +49,19 @@ public sealed interface Kind {
         }
     }
 
+    /** The name of a Synod namespace. */
+    record Namespace() implements Kind {
+        @Override
+        public String allowed() {
+            return "1 to 63 characters of A-Z a-z 0-9 . _ -";
+        }
+
+        @Override
+        public @Nullable String wrong(String text) {
+            return text.matches("[A-Za-z0-9._-]{1,63}") ? null : "it is not the name of a namespace";
+        }
+    }
+
     /** A path. */
     record File() implements Kind {
         @Override

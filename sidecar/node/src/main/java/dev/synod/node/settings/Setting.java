@@ -60,6 +60,9 @@ public enum Setting {
     POD_NAMESPACE(new Kind.Text(), null, """
             Kubernetes namespace of this pod. An agent does not start with a certificate that was issued for \
             another namespace; not checked if empty"""),
+    DEFAULT_NAMESPACE(new Kind.Namespace(), null, """
+            Synod namespace that an agent puts into each request that names none; `default` if empty. \
+            Members ignore it"""),
     POD_UID(new Kind.Text(), null, "UID of this pod, which an agent with --election reports to the operator"),
     POD_PROBES(new Kind.Text(), null, """
             HTTP probes of the application that the agent repeats, as the injection writes them; none if \
@@ -71,7 +74,7 @@ public enum Setting {
     ELECTION(new Kind.Text(), null, """
             election for which an agent reports at /v1/leading on the probe port whether its pod leads; \
             none if empty"""),
-    ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; `default` if empty"),
+    ELECTION_NAMESPACE(new Kind.Text(), null, "namespace of --election; --default-namespace if empty"),
     POD_FILES(new Kind.File(), null, """
             folder in which the downward API shows the labels `candidate`, `agent-of` and `leader` and the \
             annotations `handover` and `not-ready` of synod.dev. If one of the first two is empty, the pod \
@@ -104,7 +107,7 @@ public enum Setting {
     JOBS(new Kind.Text(), null, """
             jobs for which an agent sends a request to its own pod, as in the annotation `synod.dev/jobs`, \
             with semicolons between them; none if empty"""),
-    JOBS_NAMESPACE(new Kind.Text(), null, "namespace of --jobs; `default` if empty"),
+    JOBS_NAMESPACE(new Kind.Text(), null, "namespace of --jobs; --default-namespace if empty"),
     JOBS_SECRETS(new Kind.File(), null,
             "folder with a file `NAME/KEY` for each `${secret:NAME/KEY}` in --jobs; read before each run"),
     JOB_SECRET(new Kind.Secret(), null, """
