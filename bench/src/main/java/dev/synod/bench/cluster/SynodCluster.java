@@ -99,7 +99,8 @@ public final class SynodCluster implements Cluster {
             Files.createDirectories(work);
             token = Optional.of(Files.writeString(work.resolve("token"), UUID.randomUUID().toString()));
             flags.add("--token-file=" + token.get());
-            flags.add("--access-file=" + Files.writeString(work.resolve("rules"), RULES));
+            String rules = zooKeeperPort > 0 ? RULES + "anonymous read,write path:/\n" : RULES;
+            flags.add("--access-file=" + Files.writeString(work.resolve("rules"), rules));
         } else {
             token = Optional.empty();
         }

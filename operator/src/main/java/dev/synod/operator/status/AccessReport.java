@@ -25,7 +25,8 @@ final class AccessReport {
                     rules apply there, and ZooKeeper's port is open to all clients"""
                     .formatted(String.join(", ", old)));
         }
-        List<Fact> gaps = gaps(policy, spec.sidecar().ports().zookeeper() != null);
+        List<Fact> gaps = gaps(policy, spec.sidecar().ports().zookeeper() != null,
+                members.stream().anyMatch(AccessReport::leavesPortOpen));
         if (!gaps.isEmpty()) {
             return new Fact(Truth.False, gaps.getFirst().reason(),
                     String.join("; ", gaps.stream().map(Fact::message).toList()));
@@ -36,20 +37,26 @@ final class AccessReport {
                         "the spec is not applied to all pods yet, so some may still allow more");
     }
 
-    private static List<Fact> gaps(AccessPolicy policy, boolean hasPort) {
+    /** Up to release 0.10, rules for names have no effect on ZooKeeper's port. */
+    private static boolean leavesPortOpen(Member member) {
+        return member.version() != null && member.version().matches("0\\.(\\d|10)\\..*");
+    }
+
+    private static List<Fact> gaps(AccessPolicy policy, boolean hasPort, boolean leavesPortOpen) {
         List<Fact> gaps = new ArrayList<>();
-        if (policy.rules().isEmpty()) {
-            gaps.add(new Fact(Truth.False, "NoRules",
-                    "every client may use all keys, locks and elections: spec.access.rules is empty"));
-        } else if (policy.audits()) {
+        if (!policy.exists()) {
+            gaps.add(new Fact(Truth.False, "NoRules", """
+                    every client but a separate team may use all keys, locks and elections: spec.access has \
+                    no rules"""));
+        } else if (policy.auditsNames()) {
             gaps.add(new Fact(Truth.False, "Audit",
                     "calls that no rule allows are only logged: spec.access.mode is Audit"));
         }
         AccessPolicy.ZooKeeper port = policy.zookeeper();
-        if (hasPort && port == null) {
+        if (hasPort && port == null && (leavesPortOpen || !policy.exists())) {
             gaps.add(new Fact(Truth.False, "ZooKeeperPortOpen",
                     "ZooKeeper's port is open to all clients: spec.access.zookeeper is not set"));
-        } else if (hasPort && port != null && port.audits()) {
+        } else if (hasPort && (port == null ? policy.audits() : port.audits())) {
             gaps.add(new Fact(Truth.False, "Audit",
                     "requests on ZooKeeper's port that no rule allows are only logged: its mode is Audit"));
         }

@@ -40,6 +40,13 @@ final class AccessReportTest {
     }
 
     @Test
+    void anyRuleClosesBothPortsOfCurrentMembers() {
+        assertThat(report("RULES", "zookeeper: 2181", "0.10.0", true).reason()).isEqualTo("ZooKeeperPortOpen");
+        assertThat(report("RULES", "zookeeper: 2181", "0.11.0", true).reason()).isEqualTo("Enforced");
+        assertThat(report("zookeeper: {}", "zookeeper: 2181", "0.11.0", true).reason()).isEqualTo("Enforced");
+    }
+
+    @Test
     void rulesAreNotReportedAsEnforcedWhileAMemberMayLackThem() {
         assertThat(report("RULES", "", "0.3.0", false).truth()).isEqualTo(Truth.Unknown);
         assertThat(report("RULES", "", "0.2.0", true).truth()).isEqualTo(Truth.True);

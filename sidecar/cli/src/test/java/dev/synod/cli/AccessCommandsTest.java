@@ -85,7 +85,7 @@ final class AccessCommandsTest {
                     may read default/config/
                     may write default/config/
                     may hold every name
-                    ZooKeeper's port is open to all clients: it has no rules
+                    on ZooKeeper's port: may do nothing
                     """.formatted(Files.getOwner(folder).getName()));
 
             assertThat(Run.of("wait", "--for", "leader", "--endpoint", endpoint).status()).isZero();

@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import dev.synod.member.Member;
 import dev.synod.node.admin.AdminIdentity;
 import dev.synod.node.admin.AdminService;
 import dev.synod.node.core.Coordinator;
@@ -110,6 +111,7 @@ public final class Node implements Running {
         ApiSettings forApplications = settings.api().with(MemoryBudget.callLimits(settings));
         VolumeKeys keys = settings.volumeKeys();
         PeerSecurity security = settings.memberSecurity(keys);
+        forApplications.access().admit(security.teams());
         EventLoop loop = runtime.loop();
         Dialer dialer =
                 runtime.own(new Dialer(runtime.name(), runtime.loops(), security::client, resolver));
@@ -166,6 +168,10 @@ public final class Node implements Running {
                 links.reportSlowness(meters.delays().finding(System.nanoTime()).message());
                 links.review();
                 ports.review(security.reviewAgents().or(end -> links.refuses(NamedMember.of(end))));
+                forApplications.access().admit(security.teams());
+                if (host.coordinator().member() instanceof Member member) {
+                    member.separateTeams(security.teams().separate().size());
+                }
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);
             host.started().join();
             security.ensureSound();

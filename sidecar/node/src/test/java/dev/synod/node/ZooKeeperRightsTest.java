@@ -300,11 +300,14 @@ final class ZooKeeperRightsTest {
     }
 
     @Test
-    void rulesForNamesAloneLeaveThePortOpen() throws Exception {
+    void rulesForNamesAloneCloseThePortUntilARuleOpensIt() throws Exception {
         write("TEAM read default/");
+        awaitTeamReads("/shared", false);
+        assertRefused(() -> connect(teamPort, "").delete("/secret/child", -1));
+
+        write("TEAM read default/\n* read,write path:/\nanonymous read,write path:/");
         awaitTeamReads("/secret", true);
         connect(teamPort, "").delete("/secret/child", -1);
-        connect(teamPort, "of-nobody").delete("/secret", -1);
         assertThat(word("dump")).startsWith("Sessions with Ephemerals");
     }
 }

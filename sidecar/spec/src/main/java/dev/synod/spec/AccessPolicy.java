@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of {@code spec.access}, and the file that passes it to members ({@code --access-file}).
  *
- * @param rules the rules for names; without any, every client may use all names
+ * @param rules the rules for names; once either list exists, both ports deny what no rule allows
  * @param audits whether calls that {@code rules} do not allow are only logged
- * @param zookeeper the rules for ZooKeeper's port; null if it is open to all
+ * @param zookeeper the rules for ZooKeeper's port; null if the spec has none
  */
 public record AccessPolicy(List<AccessRule> rules, boolean audits, @Nullable ZooKeeper zookeeper) {
     /** Every client may do everything. */
@@ -59,8 +59,10 @@ public record AccessPolicy(List<AccessRule> rules, boolean audits, @Nullable Zoo
         return auditsNames() || zookeeper != null;
     }
 
-    private boolean auditsNames() {
-        return audits && !rules.isEmpty();
+    /** Whether calls for names that no rule allows are only logged. */
+    public boolean auditsNames() {
+        // A cluster that only tries rules for ZooKeeper's port must not lose its names by that.
+        return rules.isEmpty() ? zookeeper != null && (audits || zookeeper.audits()) : audits;
     }
 
     private Stream<PathRule> pathRules() {
@@ -76,7 +78,7 @@ public record AccessPolicy(List<AccessRule> rules, boolean audits, @Nullable Zoo
     /** What members read. The client {@code application} is the administrator, and always has all rights. */
     public String file() {
         List<String> lines = new ArrayList<>(
-                List.of("# Written from spec.access", rules.isEmpty() ? "* * *" : "application * *"));
+                List.of("# Written from spec.access", exists() ? "application * *" : "* * *"));
         if (auditsNames()) {
             lines.add("mode names audit");
         }

@@ -27,10 +27,10 @@ final class AccessPolicyTest {
     }
 
     @Test
-    void rulesForPathsAloneLeaveAllNamesOpen() {
-        assertThat(new AccessPolicy(List.of(), true, new ZooKeeper(PATHS, false)).file()).isEqualTo("""
+    void rulesForPathsAloneLeaveNamesToTheAdministrator() {
+        assertThat(new AccessPolicy(List.of(), false, new ZooKeeper(PATHS, false)).file()).isEqualTo("""
                 # Written from spec.access
-                * * *
+                application * *
                 mode paths enforce
                 application * path:/
                 agent:b read,write path:/orders
@@ -41,6 +41,8 @@ final class AccessPolicyTest {
     @Test
     void anAuditNeedsRules() {
         assertThat(new AccessPolicy(NAMES, true, new ZooKeeper(List.of(), true)).file())
+                .contains("\nmode names audit\nmode paths audit\n");
+        assertThat(new AccessPolicy(List.of(), false, new ZooKeeper(PATHS, true)).file())
                 .contains("\nmode names audit\nmode paths audit\n");
         assertThat(new AccessPolicy(List.of(), true, null).exists()).isFalse();
     }

@@ -3,6 +3,7 @@ package dev.synod.node.access;
 import dev.synod.node.access.Rules.WrongRuleException;
 import dev.synod.node.core.ExitCode;
 import dev.synod.node.core.StartException;
+import dev.synod.node.tls.Teams;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,7 @@ public final class Access {
     private final @Nullable AccessFile file;
     private final Needs needs = new Needs();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+    private volatile TeamRights ofTeams = new TeamRights(Rules.OPEN, Teams.NONE);
     private volatile boolean servesPaths;
 
     private Access(Tokens tokens, @Nullable AccessFile file) {
@@ -65,6 +67,18 @@ public final class Access {
         }
     }
 
+    /** Puts a list of teams into force. The agents of other Kubernetes namespaces have no rights. */
+    public void admit(Teams teams) {
+        if (!teams.equals(ofTeams.teams())) {
+            ofTeams = new TeamRights(rules(), teams);
+            listeners.forEach(Runnable::run);
+        }
+    }
+
+    private Rules rules() {
+        return file == null ? Rules.OPEN : file.rules();
+    }
+
     /**
      * Runs {@code listener} on the event loop each time after new rules or a new list of teams have come into
      * force. It stays registered as long as the process runs. Any thread may call this.
@@ -105,7 +119,14 @@ public final class Access {
 
     /** The current rights of a client. */
     public Rights rightsOf(Caller caller) {
-        return file == null || caller.key() == Caller.MEMBER.key() ? Rights.ALL : file.rules().of(caller);
+        Rules rules = rules();
+        if (caller.namespace().isEmpty()) {
+            return caller.key() == Caller.MEMBER.key() ? Rights.ALL : rules.of(caller);
+        }
+        if (!ofTeams.follow(rules)) {
+            ofTeams = new TeamRights(rules, ofTeams.teams());
+        }
+        return ofTeams.of(caller);
     }
 
     /** The check of the calls of one method. Allowed reads are not written to the audit log. */
@@ -129,8 +150,8 @@ public final class Access {
      */
     static String denial(Caller caller, Rights rights, Verb verb, String names) {
         return """
-                the client %s may not %s %s: %s. To change its rights, edit the file given by \
+                the client %s may not %s %s: %s. %sTo change its rights, edit the file given by \
                 --access-file, or, on Kubernetes, spec.access of the CoordinationCluster"""
-                .formatted(caller.shownName(), verb.word(), names, rights.alternatives(verb));
+                .formatted(caller.shownName(), verb.word(), names, rights.alternatives(verb), rights.advice());
     }
 }

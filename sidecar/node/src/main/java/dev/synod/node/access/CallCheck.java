@@ -30,6 +30,16 @@ public final class CallCheck {
      */
     public @Nullable String denial(Caller caller, Message request) {
         Rights rights = access.rightsOf(caller);
+        if (rights.mode() == Mode.AUDIT) {
+            String refusal = denial(caller, rights.enforced(), request);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return denial(caller, rights, request);
+    }
+
+    private @Nullable String denial(Caller caller, Rights rights, Message request) {
         mode = rights.mode();
         needs.begin(rights);
         rule.needs().accept(request, needs);

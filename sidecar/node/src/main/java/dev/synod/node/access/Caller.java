@@ -60,10 +60,8 @@ public record Caller(String name, Proof proof, Object key, String namespace) {
     /** The agent to which a certificate was issued. */
     public static Caller agent(X509Certificate certificate) {
         List<String> names = CertificateNames.after(CLIENT_URI, certificate);
-        if (names.isEmpty() || names.getFirst().isEmpty()) {
-            return AGENT;
-        }
-        String whole = "agent:" + names.getFirst();
+        String whole =
+                names.isEmpty() || names.getFirst().isEmpty() ? AGENT.name : "agent:" + names.getFirst();
         return new Caller(whole, Proof.CERTIFICATE, whole,
                 String.join(",", CertificateNames.after(PeerRole.AGENT_OF_NAMESPACE, certificate)));
     }

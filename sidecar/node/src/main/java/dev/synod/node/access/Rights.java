@@ -7,6 +7,9 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rights of one client: for each verb, the prefixes of allowed names. A name {@code a} in namespace
@@ -17,8 +20,8 @@ public final class Rights {
     public static final Rights ALL = everything();
 
     /** Nothing is allowed. */
-    public static final Rights NONE =
-            new Rights(Mode.ENFORCE, Map.of(), new PathRights(Mode.ENFORCE, List.of(), List.of()));
+    public static final Rights NONE = new Rights(Mode.ENFORCE, Map.of(),
+            new PathRights(Mode.ENFORCE, Map.of(), Border.NONE), Border.NONE, "");
 
     /** Limits the length of messages, because gRPC sends them in headers, which are limited to 8 KiB. */
     private static final int NAMES_SHOWN_MAX = 3;
@@ -26,10 +29,19 @@ public final class Rights {
     private final String[][] prefixes = new String[Verb.values().length][];
     private final Mode mode;
     private final PathRights paths;
+    private final Border border;
+    private final String ownNamespace;
+    private final @Nullable Rights whileAudited;
 
-    Rights(Mode mode, Map<Verb, List<String>> allowed, PathRights paths) {
+    /** @param ownNamespace the Synod namespace of a separate team; empty for other clients */
+    Rights(Mode mode, Map<Verb, List<String>> allowed, PathRights paths, Border border, String ownNamespace) {
         this.mode = mode;
         this.paths = paths;
+        this.border = border;
+        this.ownNamespace = ownNamespace;
+        this.whileAudited = mode == Mode.AUDIT && border.exists()
+                ? new Rights(Mode.ENFORCE, allowed, paths, border.opened(), ownNamespace)
+                : null;
         for (Verb verb : Verb.values()) {
             prefixes[verb.ordinal()] = shortest(allowed.getOrDefault(verb, List.of()));
         }
@@ -40,12 +52,25 @@ public final class Rights {
         for (Verb verb : Verb.values()) {
             all.put(verb, List.of(""));
         }
-        return new Rights(Mode.OPEN, all, PathRights.ALL);
+        return new Rights(Mode.OPEN, all, PathRights.ALL, Border.NONE, "");
     }
 
-    /** What happens to a call that these rights do not allow. */
+    /** What happens to a call that these rights do not allow, if {@link #enforced} allows it. */
     public Mode mode() {
         return mode;
+    }
+
+    /**
+     * The rights beyond which calls are refused. While rules are only audited, that is everything, except for
+     * what one team may not do to a separate one.
+     */
+    public Rights enforced() {
+        return mode == Mode.AUDIT ? Objects.requireNonNullElse(whileAudited, ALL) : this;
+    }
+
+    /** Whether the client may use all names except those of separate teams, beside its {@link #prefixes}. */
+    public boolean allowAllButTeams() {
+        return border.isOpen();
     }
 
     /** The rights for paths, which are separate from those for names. */
@@ -69,6 +94,9 @@ public final class Rights {
      * job or a group also apply to the keys and locks that Synod uses for it.
      */
     public boolean allow(Verb verb, String namespace, String name) {
+        if (needsNoRule(verb, namespace)) {
+            return true;
+        }
         int own = startOfOwnName(name);
         for (String prefix : prefixes[verb.ordinal()]) {
             if (covers(prefix, namespace, name, 0)
@@ -78,6 +106,10 @@ public final class Rights {
             }
         }
         return false;
+    }
+
+    private boolean needsNoRule(Verb verb, String namespace) {
+        return verb != Verb.ADMINISTER && border.admits(namespace);
     }
 
     private static int startOfOwnName(String name) {
@@ -98,6 +130,9 @@ public final class Rights {
      * (exclusive). An empty {@code end} is the end of the namespace.
      */
     boolean allow(Verb verb, String namespace, String from, String end) {
+        if (needsNoRule(verb, namespace)) {
+            return true;
+        }
         for (String prefix : prefixes[verb.ordinal()]) {
             if (covers(prefix, namespace, from, 0) && covers(prefix, namespace.length() + 1, end)) {
                 return true;
@@ -143,11 +178,33 @@ public final class Rights {
         return List.copyOf(Arrays.asList(prefixes[verb.ordinal()]));
     }
 
+    /** The {@link #prefixes}, and those of these Synod namespaces that need no rule; sorted and disjoint. */
+    public List<String> prefixes(Verb verb, Stream<String> namespaces) {
+        return List.of(shortest(Stream.concat(prefixes(verb).stream(),
+                namespaces.filter(name -> needsNoRule(verb, name)).map(name -> name + '/')).toList()));
+    }
+
+    /** Sentences that tell a team how to name what it may use, each with a space after it; may be empty. */
+    String advice() {
+        if (ownNamespace.isEmpty()) {
+            return "";
+        }
+        String own = "Its own Synod namespace is %s, so SYNOD_NAMESPACE must have this value. "
+                .formatted(ownNamespace);
+        return Arrays.stream(prefixes).flatMap(Arrays::stream)
+                .filter(prefix -> prefix.contains("/") && !prefix.startsWith(ownNamespace + '/')).findFirst()
+                .map(shared -> own + "Write a shared name with its namespace, as in @%sNAME. ".formatted(shared))
+                .orElse(own);
+    }
+
     /**
      * The rights of the client, for a message about a denied call: the allowed names of this verb, or the
      * other verbs if it has none.
      */
     String alternatives(Verb verb) {
+        if (border.isOpen()) {
+            return "the names of separate teams, and calls for all names, need a rule";
+        }
         if (prefixes[verb.ordinal()].length > 0) {
             return "it may " + verb.word() + " " + names(verb);
         }

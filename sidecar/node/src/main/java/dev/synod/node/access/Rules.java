@@ -1,6 +1,7 @@
 package dev.synod.node.access;
 
 import dev.synod.state.Limits;
+import dev.synod.state.tree.Paths;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
@@ -35,11 +36,23 @@ final class Rules {
     private static final Pattern PATHS = Pattern.compile("/([A-Za-z0-9._/-]{0,190}[A-Za-z0-9._-])?");
     private static final Pattern MODE = Pattern.compile("mode (names|paths) (enforce|audit)");
 
+    /**
+     * The key of the rules that allow every client everything. They open a port as if it had no rules, so
+     * they do not cross the border of a separate team.
+     */
+    private static final String OPENED = "opened";
+    private static final Set<Verb> OF_PATHS = Set.of(Verb.READ, Verb.WRITE);
+
+    /** The rules of a process without an access file. */
+    static final Rules OPEN = Parser.open();
+
+    private final Parser lines;
     private final Map<Object, Rights> byClient;
     private final Rights ofOthers;
     private final Rights ofUnnamed;
 
-    private Rules(Map<Object, Rights> byClient, Rights ofOthers, Rights ofUnnamed) {
+    private Rules(Parser lines, Map<Object, Rights> byClient, Rights ofOthers, Rights ofUnnamed) {
+        this.lines = lines;
         this.byClient = byClient;
         this.ofOthers = ofOthers;
         this.ofUnnamed = ofUnnamed;
@@ -80,6 +93,13 @@ final class Rules {
         /** The modes that the file sets, by their second column. */
         private final Map<String, Mode> modes = new HashMap<>();
 
+        static Rules open() {
+            Parser none = new Parser();
+            none.names.put(OPENED, Map.of());
+            none.paths.put(OPENED, Map.of());
+            return new Rules(none, Map.of(), Rights.ALL, Rights.ALL);
+        }
+
         void add(String where, String[] columns) throws WrongRuleException {
             if (columns[0].equals("mode")) {
                 addMode(where, columns);
@@ -100,9 +120,13 @@ final class Rules {
                         .formatted(where, client));
             }
             String subject = isPath ? path(where, columns) : prefix(where, columns[2]);
+            Set<Verb> verbs = verbs(where, columns[1]);
+            boolean opens = client.equals(EVERYONE) && (isPath
+                    ? subject.equals(PathRights.ROOT) && verbs.containsAll(OF_PATHS)
+                    : subject.isEmpty() && verbs.size() == Verb.values().length);
             Map<Verb, List<String>> own = (isPath ? paths : names)
-                    .computeIfAbsent(key(where, client), key -> new EnumMap<>(Verb.class));
-            for (Verb verb : verbs(where, columns[1])) {
+                    .computeIfAbsent(opens ? OPENED : key(where, client), key -> new EnumMap<>(Verb.class));
+            for (Verb verb : verbs) {
                 own.computeIfAbsent(verb, key -> new ArrayList<>()).add(subject);
             }
         }
@@ -119,22 +143,34 @@ final class Rules {
         }
 
         Rules rules() {
+            // Files of the operator have no line for paths unless the spec has one, because the earliest
+            // releases refuse it. The administrator must not lose the port by that.
+            Object administrator = Caller.APPLICATION.key();
+            if (paths.isEmpty() && !modes.containsKey("paths") && Stream.of(Verb.values()).allMatch(
+                    verb -> joined(names, List.of(administrator)).getOrDefault(verb, List.of())
+                            .contains(""))) {
+                List<String> root = List.of(PathRights.ROOT);
+                paths.put(administrator, Map.of(Verb.READ, root, Verb.WRITE, root));
+            }
             Map<Object, Rights> byClient = new HashMap<>();
             Stream.concat(names.keySet().stream(), paths.keySet().stream()).distinct()
-                    .forEach(client -> byClient.put(client, rights(List.of(client, EVERYONE))));
-            return new Rules(Map.copyOf(byClient), rights(List.of(EVERYONE)),
+                    .forEach(client -> byClient.put(client, rights(List.of(client, EVERYONE, OPENED))));
+            return new Rules(this, Map.copyOf(byClient), rights(List.of(EVERYONE, OPENED)),
                     rights(List.of(Caller.ANONYMOUS.key())));
         }
 
         /** The sum of the rights of some clients. */
         private Rights rights(List<Object> clients) {
-            Mode mode = modes.getOrDefault("names", Mode.ENFORCE);
-            Mode ofPaths = modes.getOrDefault("paths", paths.isEmpty() ? Mode.OPEN : mode);
-            Map<Verb, List<String>> allowed = joined(paths, clients);
-            return new Rights(mode, joined(names, clients), ofPaths == Mode.OPEN
-                    ? PathRights.ALL
-                    : new PathRights(ofPaths, allowed.getOrDefault(Verb.READ, List.of()),
-                            allowed.getOrDefault(Verb.WRITE, List.of())));
+            return new Rights(modeOfNames(), joined(names, clients),
+                    new PathRights(modeOfPaths(), joined(paths, clients), Border.NONE), Border.NONE, "");
+        }
+
+        Mode modeOfNames() {
+            return modes.getOrDefault("names", Mode.ENFORCE);
+        }
+
+        Mode modeOfPaths() {
+            return modes.getOrDefault("paths", modeOfNames());
         }
     }
 
@@ -157,7 +193,7 @@ final class Rules {
                     end, of at most 192 characters of [A-Za-z0-9._/-]"""
                     .formatted(where, path));
         }
-        if (!columns[1].equals(ALL) && !Set.of(Verb.READ, Verb.WRITE).containsAll(verbs(where, columns[1]))) {
+        if (!columns[1].equals(ALL) && !OF_PATHS.containsAll(verbs(where, columns[1]))) {
             throw new WrongRuleException("%s: the verbs are \"%s\"; allowed for a path: read, write and *"
                     .formatted(where, columns[1]));
         }
@@ -222,5 +258,29 @@ final class Rules {
         @Nullable
         Rights own = byClient.get(caller.key());
         return own == null ? ofOthers : own;
+    }
+
+    /** The rights of a separate team: its Synod namespace, its nodes, and what rules add. No mode adds more. */
+    Rights ofSeparate(Caller agent, String namespace) {
+        List<Object> clients = List.of(agent.key(), EVERYONE);
+        Map<Verb, List<String>> names = joined(lines.names, clients);
+        Map<Verb, List<String>> paths = joined(lines.paths, clients);
+        for (Verb verb : EnumSet.complementOf(EnumSet.of(Verb.ADMINISTER))) {
+            names.computeIfAbsent(verb, key -> new ArrayList<>()).add(namespace + '/');
+        }
+        for (Verb verb : OF_PATHS) {
+            paths.computeIfAbsent(verb, key -> new ArrayList<>()).add(Paths.ofTeam(namespace));
+        }
+        return new Rights(Mode.ENFORCE, names, new PathRights(Mode.ENFORCE, paths, Border.NONE), Border.NONE,
+                namespace);
+    }
+
+    /** The rights of a team that is not separate. Only a rule gives it one of the {@code closed} namespaces. */
+    Rights ofNeighbour(Caller agent, Set<String> closed) {
+        List<Object> clients = List.of(agent.key(), EVERYONE);
+        var paths = new PathRights(lines.modeOfPaths(), joined(lines.paths, clients),
+                new Border(true, lines.paths.containsKey(OPENED), closed));
+        return new Rights(lines.modeOfNames(), joined(lines.names, clients), paths,
+                new Border(true, lines.names.containsKey(OPENED), closed), "");
     }
 }

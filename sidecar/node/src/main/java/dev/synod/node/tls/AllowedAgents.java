@@ -6,8 +6,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The agents of other Kubernetes namespaces that a member accepts. A team keeps its certificate when it is
- * removed, so the certificate alone is not enough: a file must also have the line {@code NAMESPACE NAME}.
+ * removed, so the certificate alone is not enough: a file must also list it among the {@link Teams}.
  * Without the file, no such agent is accepted. The file lies beside the authorities, in a Secret that members
  * already have, so the first entry needs no restart.
  */
@@ -24,8 +22,9 @@ final class AllowedAgents {
     private static final String FILE = "allowed-agents";
 
     private final Path file;
-    private volatile Set<String> listed = Set.of();
-    private volatile Set<String> allowed;
+    private volatile Teams listed = Teams.NONE;
+    private volatile Teams allowed;
+    private List<String> lines = List.of();
     private boolean isUnreadable;
 
     /** Reads the file beside {@code authorities}. */
@@ -44,14 +43,21 @@ final class AllowedAgents {
         allowed = listed;
     }
 
+    /** The teams that are in force. */
+    Teams teams() {
+        return allowed;
+    }
+
     /** Reads the file again. If that fails, the previous agents stay allowed. May block. */
     synchronized void refresh() {
         try {
-            Set<String> found = read();
+            List<String> found = read();
             isUnreadable = false;
-            if (!found.equals(listed)) {
-                listed = found;
-                LOG.info("agents of {} other namespaces are allowed, as listed in {}", found.size(), file);
+            if (!found.equals(lines)) {
+                lines = found;
+                listed = Teams.parse(found, why -> LOG.error("a part of {} admits no agent: {}", file, why));
+                LOG.info("agents of {} other namespaces are allowed, as listed in {}", listed.agents().size(),
+                        file);
             }
         } catch (IOException e) {
             if (!isUnreadable) {
@@ -62,13 +68,12 @@ final class AllowedAgents {
         }
     }
 
-    private Set<String> read() throws IOException {
+    private List<String> read() throws IOException {
         try {
-            return Files.readAllLines(file).stream().map(String::strip).filter(line -> !line.isEmpty())
-                    .collect(Collectors.toUnmodifiableSet());
+            return Files.readAllLines(file);
         } catch (NoSuchFileException e) {
             // The kubelet replaces the folder behind the file, so one attempt may miss a file that exists.
-            return Files.exists(file) ? listed : Set.of();
+            return Files.exists(file) ? lines : List.of();
         }
     }
 
@@ -85,7 +90,7 @@ final class AllowedAgents {
         }
         String namespace = String.join(",", namespaces);
         String name = String.join(",", CertificateNames.after("urn:synod:client:", certificate));
-        return allowed.contains(namespace + " " + name)
+        return allowed.synodNamespace(namespace, name) != null
                 ? null
                 : "spec.agents.allow of the cluster does not list the namespace %s with the name %s"
                         .formatted(namespace, name);

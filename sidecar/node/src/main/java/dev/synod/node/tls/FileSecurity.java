@@ -305,6 +305,11 @@ final class FileSecurity implements PeerSecurity {
         return client -> agents.refusal(client) != null;
     }
 
+    @Override
+    public Teams teams() {
+        return agents.teams();
+    }
+
     /**
      * Requires that the server at the address of a member has the certificate of a member, not of an agent.
      */

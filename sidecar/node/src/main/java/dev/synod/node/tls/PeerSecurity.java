@@ -79,6 +79,11 @@ public interface PeerSecurity {
         return client -> false;
     }
 
+    /** The teams that {@link #reviewAgents} has put into force. */
+    default Teams teams() {
+        return Teams.NONE;
+    }
+
     /**
      * Waits for the result of the check that key and certificate match, which runs in parallel with the rest
      * of the start.

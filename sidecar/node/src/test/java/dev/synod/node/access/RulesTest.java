@@ -143,19 +143,28 @@ final class RulesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "* read *,           '',                 ENFORCE, OPEN",
+        "* read *,           '',                 ENFORCE, ENFORCE",
         "* read path:/,      '',                 ENFORCE, ENFORCE",
-        "mode names audit,   '',                 AUDIT,   OPEN",
+        "mode names audit,   '',                 AUDIT,   AUDIT",
         "mode names audit,   * read path:/,      AUDIT,   AUDIT",
         "mode names audit,   mode paths enforce, AUDIT,   ENFORCE",
         "mode paths audit,   '',                 ENFORCE, AUDIT",
     })
-    void pathsAreOpenUntilTheFileHasAPathOrAModeForThem(String first, String second, Mode names, Mode paths)
+    void pathsHaveTheModeOfNamesUnlessTheyHaveTheirOwn(String first, String second, Mode names, Mode paths)
             throws Exception {
         for (Caller caller : List.of(APP, Caller.ANONYMOUS)) {
             assertThat(rights(caller, first, second).mode()).isEqualTo(names);
             assertThat(rights(caller, first, second).paths().mode()).isEqualTo(paths);
         }
+    }
+
+    @Test
+    void onlyTheAdministratorKeepsAllPathsInAFileWithoutAny() throws Exception {
+        String[] rules = {"application * *", "container:app * *"};
+
+        assertThat(rights(Caller.APPLICATION, rules).paths().allowAll(Verb.WRITE)).isTrue();
+        assertThat(rights(APP, rules).paths().allow(Verb.READ, "/a")).isFalse();
+        assertThat(rights(Caller.APPLICATION, "application read *").paths().allow(Verb.READ, "/a")).isFalse();
     }
 
     @Test

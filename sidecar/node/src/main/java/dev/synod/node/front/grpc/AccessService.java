@@ -38,12 +38,17 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
         Caller caller = Callers.current();
         Rights rights = access.rightsOf(caller);
         var response = WhoAmIResponse.newBuilder().setClient(caller.name()).setProof(proof(caller))
-                .setUnrestricted(!access.hasRules()).setMode(shown(rights.mode()))
-                .addAllRights(shown(rights::prefixes));
+                .setUnrestricted(isUnrestricted(caller)).setMode(shown(rights.mode()))
+                .addAllRights(shown(rights::prefixes)).setAllButTeams(rights.enforced().allowAllButTeams());
         if (access.servesPaths()) {
-            response.setPathMode(shown(rights.paths().mode())).addAllPathRights(shown(rights.paths()::paths));
+            response.setPathMode(shown(rights.paths().mode())).addAllPathRights(shown(rights.paths()::paths))
+                    .setAllPathsButTeams(rights.paths().enforced().allowAllButTeams());
         }
         calls.answer(out, fields -> CompletableFuture.completedFuture(response.build()));
+    }
+
+    private boolean isUnrestricted(Caller caller) {
+        return !access.hasRules() && access.rightsOf(caller).mode() == Mode.OPEN;
     }
 
     private static List<Right> shown(Function<Verb, List<String>> allowed) {
@@ -98,7 +103,7 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
 
     private CheckAccessResponse decision(Caller caller, Verb verb, Namespace namespace, String name) {
         String denial = access.denial(caller, verb, namespace.name(), name);
-        if (denial != null && access.rightsOf(caller).mode() == Mode.AUDIT) {
+        if (denial != null && access.rightsOf(caller).enforced().allow(verb, namespace.name(), name)) {
             return CheckAccessResponse.newBuilder().setAllowed(true)
                     .setReason("the rules are only audited; when they are enforced, " + denial).build();
         }
@@ -106,7 +111,7 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
             return CheckAccessResponse.newBuilder().setReason(denial).build();
         }
         String what = verb.word() + " " + namespace.stored(name);
-        return CheckAccessResponse.newBuilder().setAllowed(true).setReason(access.hasRules()
+        return CheckAccessResponse.newBuilder().setAllowed(true).setReason(!isUnrestricted(caller)
                 ? "the client " + caller.shownName() + " may " + what
                 : "every client may " + what + ", because this sidecar has no access rules").build();
     }

@@ -10,7 +10,6 @@ import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
 import dev.synod.member.Member;
-import dev.synod.node.access.Mode;
 import dev.synod.node.access.Rights;
 import dev.synod.node.access.Verb;
 import dev.synod.node.core.Coordinator;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The service for overviews. It also answers without a quorum, when people need it most. */
 final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase {
@@ -47,8 +47,7 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
 
     @Override
     public void getOverview(GetOverviewRequest request, StreamObserver<GetOverviewResponse> out) {
-        Rights given = settings.access().rightsOf(Callers.current());
-        Rights rights = given.mode() == Mode.ENFORCE ? given : Rights.ALL;
+        Rights rights = settings.access().rightsOf(Callers.current()).enforced();
         calls.answer(out, fields -> {
             String prefix = request.getPrefix().isEmpty() ? "" : fields.name("prefix", request.getPrefix());
             fields.check();
@@ -86,8 +85,11 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
         if (member == null) {
             throw Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, false, null, 0));
         }
+        Stream<String> namespaces = rights.allowAllButTeams()
+                ? Stream.concat(member.state().namespaceNames().stream(), Stream.of(Namespace.DEFAULT.name()))
+                : Stream.empty();
         // The prefixes of the rights are sorted, and none begins with another.
-        List<String> readable = rights.prefixes(Verb.READ).stream()
+        List<String> readable = rights.prefixes(Verb.READ, namespaces).stream()
                 .filter(allowed -> allowed.startsWith(prefix) || prefix.startsWith(allowed))
                 .map(allowed -> allowed.length() > prefix.length() ? allowed : prefix).toList();
         return new Overview(member, readable, System.nanoTime())

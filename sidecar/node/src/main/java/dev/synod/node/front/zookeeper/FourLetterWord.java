@@ -62,7 +62,7 @@ public final class FourLetterWord extends ByteToMessageDecoder {
         }
         answered = true;
         CompletableFuture<String> text = check.accepts(word)
-                ? new StatusTexts(zooKeeper).answer(word)
+                ? new StatusTexts(zooKeeper, check).answer(word)
                 : CompletableFuture.completedFuture(
                         word + " is not executed because it needs an access rule for the path /.\n");
         Uncaught.then(text, answer -> {

@@ -75,6 +75,14 @@ final class PathCheck {
 
     Checked check(TreeRequest request) {
         PathRights rights = rights();
+        Checked checked = check(rights.enforced(), request);
+        if (rights.mode() == Mode.AUDIT) {
+            var _ = check(rights, checked.request()); // only logs
+        }
+        return checked;
+    }
+
+    private Checked check(PathRights rights, TreeRequest request) {
         if (rights.mode() == Mode.OPEN) {
             return unchanged(request);
         }
@@ -97,6 +105,11 @@ final class PathCheck {
     /** Whether the client may be notified. Its watch may be older than the rules. */
     boolean accepts(TreeOutput.Notified notified) {
         PathRights rights = rights();
+        return accepts(rights.enforced(), notified)
+                && (rights.mode() != Mode.AUDIT || accepts(rights, notified));
+    }
+
+    private boolean accepts(PathRights rights, TreeOutput.Notified notified) {
         String path = notified.path();
         return (notified.change() == TreeOutput.Change.CHILDREN
                 ? mayRead(rights, path)
@@ -111,7 +124,13 @@ final class PathCheck {
             default -> null;
         };
         PathRights rights = rights();
-        return needed == null || rights.allow(needed, Paths.ROOT) || !refuses(rights, word, Paths.ROOT);
+        return needed == null || rights.allowAll(needed)
+                || !refuses(rights.enforced().allowAll(needed) ? rights : rights.enforced(), word, Paths.ROOT);
+    }
+
+    /** Whether the client may see the address and the session of a connection of {@code other}. */
+    boolean maySeeConnectionsOf(Caller other) {
+        return other.equals(caller) || rights().enforced().allowAll(Verb.READ);
     }
 
     private PathRights rights() {

@@ -35,11 +35,13 @@ final class StatusTexts {
             "This ZooKeeper instance is not currently serving requests\n";
 
     private final ZooKeeperPort zooKeeper;
+    private final PathCheck check;
     private final NodeStatus status;
     private final TreeCoordinator.Counts tree;
     private final StringBuilder text = new StringBuilder();
 
-    StatusTexts(ZooKeeperPort zooKeeper) {
+    StatusTexts(ZooKeeperPort zooKeeper, PathCheck check) {
+        this.check = check;
         this.zooKeeper = zooKeeper;
         this.status = zooKeeper.status.get();
         this.tree = zooKeeper.trees.counts();
@@ -209,7 +211,8 @@ final class StatusTexts {
 
     private void connections(boolean whole, Predicate<ZooKeeperConnection> listed) {
         for (ZooKeeperConnection connection : zooKeeper.connections()) {
-            if (text.length() < CHARACTERS_MAX && listed.test(connection)) {
+            if (text.length() < CHARACTERS_MAX && listed.test(connection)
+                    && check.maySeeConnectionsOf(connection.caller())) {
                 text.append(' ').append(connection.describe(whole)).append('\n');
             }
         }

@@ -8,6 +8,7 @@ import dev.synod.member.Member;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
 import dev.synod.member.tree.TreeRequest;
+import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.front.grpc.Secrets;
 import dev.synod.node.rpc.Uncaught;
@@ -500,6 +501,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     }
 
     // ---- what monitoring asks for -------------------------------------------------------------------------
+
+    Caller caller() {
+        return check.caller();
+    }
 
     int outstanding() {
         return open.size();
