@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxAge the age at which the newest backup is reported as stale
  * @param s3 null if the store is a claim
  * @param persistentVolumeClaim null if the store is a bucket
- * @param encryptionKeySecret null if backups are not encrypted
+ * @param encryptionKeySecret null for the key of the volumes, if they have one
  * @param serviceAccountName null for that of {@link Pods}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -54,8 +54,8 @@ public record Backup(
                 the namespace.""") @Size(min = 1, max = 253) @Nullable String persistentVolumeClaim,
         @JsonPropertyDescription("""
                 Name of a Secret whose entry "key" contains the key that encrypts the backups: 32 bytes in \
-                Base64, as printed by openssl rand -base64 32. If not set, backups are not \
-                encrypted.""") @Size(min = 1, max = 253) @Nullable String encryptionKeySecret,
+                Base64, as printed by openssl rand -base64 32. If not set, the key of the volumes is \
+                used, if they have one.""") @Size(min = 1, max = 253) @Nullable String encryptionKeySecret,
         @JsonPropertyDescription("""
                 ServiceAccount of the pods that back up and restore, for workload identity. It needs no \
                 permissions in Kubernetes.""") @Size(min = 1,

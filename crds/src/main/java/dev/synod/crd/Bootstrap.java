@@ -84,7 +84,7 @@ public record Bootstrap(
      * @param name null for the name of this cluster
      * @param s3 null if the store is a claim
      * @param persistentVolumeClaim null if the store is a bucket
-     * @param encryptionKeySecret null if the backups are not encrypted
+     * @param encryptionKeySecret null if the backups have no key, or that of this cluster's volumes
      * @param serviceAccountName null for that of {@link Pods}
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -87,6 +87,7 @@ public final class BackupJobs {
     }
 
     private JobSpec oneBackup(Latch latch) {
+        KeyMount key = new KeyMount(desired);
         ContainerBuilder container = new ContainerBuilder(SidecarContainer.tool(desired, "backup",
                 List.of("create", "--keep=" + backup().keep(),
                         "--admin=" + names.members(desired.spec().sidecar().ports().admin()))))
@@ -94,6 +95,7 @@ public final class BackupJobs {
                 .withEnv(SidecarContainer.tls(desired))
                 .withVolumeMounts(SidecarContainer.mount(SidecarContainer.TLS_VOLUME,
                         SidecarContainer.TLS_FOLDER, true))
+                .addAllToEnv(key.environment()).addAllToVolumeMounts(key.mounts())
                 // A backup is a stream, so the size of the state does not matter.
                 .editResources().addToRequests("memory", new Quantity("128Mi"))
                 .addToLimits("memory", new Quantity("256Mi")).endResources();
@@ -102,8 +104,9 @@ public final class BackupJobs {
         if (latch.startedEmpty() || restore != null && restore.source() != null) {
             container.addToArgs("--started-empty");
         }
-        PodTemplateSpec pod = pod("backup", selector(desired), container, ownStore(),
-                List.of(MemberPod.secret(SidecarContainer.TLS_VOLUME, names.memberTls())));
+        List<Volume> volumes = new ArrayList<>(key.volumes());
+        volumes.addFirst(MemberPod.secret(SidecarContainer.TLS_VOLUME, names.memberTls()));
+        PodTemplateSpec pod = pod("backup", selector(desired), container, ownStore(), volumes);
         // Rules that keep voters apart would leave no node for this pod.
         Affinity affinity = pod.getSpec().getAffinity();
         pod.getSpec().setAffinity(affinity.getNodeAffinity() == null
@@ -183,6 +186,8 @@ public final class BackupJobs {
             volumes.add(key);
             container.addToArgs("--key=" + KEY_FOLDER + "/key")
                     .addToVolumeMounts(SidecarContainer.mount(key.getName(), KEY_FOLDER, true));
+        } else {
+            container.addAllToArgs(new KeyMount(desired).backupArguments());
         }
         PodTemplateSpec pod = JobPod.of(desired, component, labels, container.build(), volumes);
         if (store.serviceAccountName() != null) {

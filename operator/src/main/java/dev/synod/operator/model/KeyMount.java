@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Mounts the key of encrypted volumes into each pod that reads such a volume. Without
+ * Mounts the key of encrypted volumes into each pod that reads such a volume or backs it up. Without
  * {@code spec.storage.encryptionKeySecret}, the pod has none of this.
  */
 final class KeyMount {
@@ -26,6 +26,14 @@ final class KeyMount {
      */
     List<String> arguments() {
         return secret == null ? List.of() : List.of("--volume-key=" + FILE);
+    }
+
+    /**
+     * Additional arguments of synod-backup if the backups have no key of their own. Before release 0.11.0, it
+     * does not use the variable for backups.
+     */
+    List<String> backupArguments() {
+        return secret == null ? List.of() : List.of("--key=" + FILE);
     }
 
     /** Additional variables for synodctl in the same container. */

@@ -42,6 +42,25 @@ final class BackupJobsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"'', volume-key", "', encryptionKeySecret: own', backup-key"})
+    void theBackupsOfEncryptedVolumesAreEncrypted(String field, String folder) {
+        BackupJobs jobs = new BackupJobs(Clusters.desired("""
+                backup: {persistentVolumeClaim: backups%s}
+                storage: {encryptionKeySecret: disks}
+                """.formatted(field)));
+        for (var job : List.of(jobs.requested(CREATED, "now").getSpec(),
+                jobs.schedule(CREATED, false).getSpec().getJobTemplate().getSpec())) {
+            var pod = job.getTemplate().getSpec();
+            var container = pod.getContainers().getFirst();
+            assertThat(container.getArgs()).contains("--key=/etc/synod/" + folder + "/key");
+            assertThat(container.getEnv()).extracting("name").contains("SYNOD_VOLUME_KEY");
+            assertThat(container.getVolumeMounts()).extracting("mountPath").contains("/etc/synod/volume-key");
+            assertThat(pod.getVolumes()).filteredOn("name", Names.KEY_VOLUME).extracting("secret.secretName")
+                    .containsExactly("disks");
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"Time, Time", "5000, Time", "8000000000000000, 8000000000000000"})
     void aRestoredClusterNeverStartsBelowTheClock(String asked, String used) {
         assertThat(restore(BUCKET + "bootstrap: {restore: {}, firstRevision: '" + asked + "'}").getSpec()

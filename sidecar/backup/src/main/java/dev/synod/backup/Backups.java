@@ -1,6 +1,7 @@
 package dev.synod.backup;
 
 import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.backup.Encryption;
 import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
@@ -51,6 +52,16 @@ final class Backups implements AutoCloseable {
         this.store = store;
         this.folder = folder;
         this.keys = keys;
+    }
+
+    /** The keys that encrypt and decrypt. */
+    VolumeKeys keys() {
+        return keys;
+    }
+
+    /** The same backups with other keys. Both objects use one store, so close only one of them. */
+    Backups with(VolumeKeys other) {
+        return new Backups(store, folder, other);
     }
 
     private record Found(String name, String cluster, Instant made) {
@@ -162,8 +173,8 @@ final class Backups implements AutoCloseable {
         String name = "%s/%s/%s-%s.backup".formatted(folder, cluster, TIME.format(made),
                 HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt()));
         MessageDigest written = IncomingBackup.sha256();
-        store.write(name,
-                Encryption.encrypted(out -> content.writeTo(new DigestOutputStream(out, written)), keys));
+        store.write(name, file -> Encryption
+                .write(out -> content.writeTo(new DigestOutputStream(out, written)), keys, file));
         try {
             MessageDigest stored = IncomingBackup.sha256();
             read(name, in -> in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), stored)));

@@ -1,5 +1,6 @@
 package dev.synod.backup;
 
+import dev.synod.admin.backup.EncryptionOptions;
 import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.EmptyArguments;
@@ -9,6 +10,8 @@ import dev.synod.admin.output.Output;
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.port.AdminOptions;
 import dev.synod.admin.port.AdminPort;
+import dev.synod.admin.volume.KeyOption;
+import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +70,7 @@ public final class Main {
     }
 
     @Command(description = "Store a backup, read it back, and then delete the oldest ones of this cluster.")
-    Result create(@Mixin StoreOptions store, @Mixin AdminOptions member,
+    Result create(@Mixin StoreOptions store, @Mixin AdminOptions member, @Mixin EncryptionOptions encryption,
             @Option(names = "--keep", paramLabel = "N", required = true,
                     description = "How many backups remain, including this one.") int keep,
             @Option(names = "--started-empty",
@@ -81,8 +84,10 @@ public final class Main {
             if (empty) {
                 backups.refuseToHideOthers(backup.cluster());
             }
-            String name = backups.add(backup.cluster(), Instant.now(), backup::writeTo);
-            Output.note(spec, "stored and verified in " + backups + ": " + backup);
+            VolumeKeys keys = encryption.keysFor(backup, backups.keys());
+            String name = backups.with(keys).add(backup.cluster(), Instant.now(), backup::writeTo);
+            Output.note(spec, "stored and verified in %s: %s, %s".formatted(backups, backup,
+                    EncryptionOptions.describe(keys)));
             List<String> warnings = new ArrayList<>();
             try {
                 backups.conflict().ifPresent(warnings::add);
@@ -103,11 +108,12 @@ public final class Main {
     }
 
     @Command(description = "Write a backup to standard output, decrypted, for synodctl volume restore.")
-    void read(@Mixin StoreOptions store,
+    void read(@Mixin StoreOptions store, @Mixin KeyOption volume,
             @Parameters(paramLabel = "BACKUP", description = "A name that list prints.") String name)
             throws IOException {
         try (Backups backups = store.open()) {
-            backups.read(name, in -> in.transferTo(Output.bytes(spec.commandLine())));
+            backups.with(backups.keys().alsoReading(volume.keys()))
+                    .read(name, in -> in.transferTo(Output.bytes(spec.commandLine())));
         }
     }
 

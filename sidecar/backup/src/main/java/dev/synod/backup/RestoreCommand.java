@@ -12,6 +12,7 @@ import dev.synod.state.StateSnapshot;
 import dev.synod.state.registry.StoreRegistry;
 import dev.synod.storage.BackupFile;
 import dev.synod.storage.FileDiskRights;
+import dev.synod.storage.KeyMissingException;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
 import java.io.ByteArrayInputStream;
@@ -111,7 +112,8 @@ final class RestoreCommand implements Callable<Result> {
     /** An older backup is only mentioned, because it lacks writes, and a person must accept that. */
     private Result restore(Backups backups, String name, String alternative) {
         try {
-            backups.read(name, in -> target.begin(LostCluster.ofBackup(in), into));
+            backups.with(backups.keys().alsoReading(target.keys()))
+                    .read(name, in -> target.begin(LostCluster.ofBackup(in), into));
             Optional<Path> mark = mark();
             if (mark.isPresent()) {
                 FileDiskRights.createFolders(mark.get());
@@ -120,6 +122,11 @@ final class RestoreCommand implements Callable<Result> {
                 }
             }
             return new Result("restored " + name, true);
+        } catch (KeyMissingException e) {
+            throw new CommandException(ExitStatus.IO, """
+                    %s cannot be restored: %s. It can be a key of the backups or of the volumes of the \
+                    earlier cluster: add it to the Secret in encryptionKeySecret, or to the file of --key%s"""
+                    .formatted(name, e.getMessage(), alternative), e);
         } catch (IOException | NotRecoverableException e) {
             throw new CommandException(e instanceof IOException ? ExitStatus.IO : ExitStatus.DATA,
                     "%s cannot be restored: %s%s".formatted(name, Main.failure(e).message(), alternative), e);

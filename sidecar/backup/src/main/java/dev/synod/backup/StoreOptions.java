@@ -1,8 +1,8 @@
 package dev.synod.backup;
 
+import dev.synod.admin.backup.BackupKeyOption;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.node.core.KeyFile;
 import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +17,7 @@ import java.time.Duration;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
@@ -33,6 +34,8 @@ import software.amazon.awssdk.utils.ProxyEnvironmentSetting;
 /** The options that say where the backups are, and which key they have. */
 final class StoreOptions {
     private static final String S3 = "s3://";
+
+    @Mixin private BackupKeyOption key = new BackupKeyOption();
 
     // spotless:off
     @Option(names = "--store", paramLabel = "s3://BUCKET/PREFIX|DIR", required = true,
@@ -64,10 +67,6 @@ final class StoreOptions {
     @Option(names = "--s3-ca", paramLabel = "FILE",
             description = "CA certificates of the endpoint, in PEM; default are the public ones.")
     private @Nullable Path authorities;
-
-    @Option(names = "--key", paramLabel = "FILE",
-            description = "File with the keys of the backups. Without it, new backups are not encrypted.")
-    private @Nullable Path key;
     // spotless:on
 
     Backups open() throws IOException {
@@ -75,7 +74,7 @@ final class StoreOptions {
             throw new CommandException(ExitStatus.USAGE,
                     "--name is '%s'; allowed: a-z, 0-9 and '-'".formatted(name));
         }
-        VolumeKeys keys = key == null ? VolumeKeys.NONE : KeyFile.read(key);
+        VolumeKeys keys = key.keys();
         if (!store.startsWith(S3)) {
             return new Backups(new FolderStore(Path.of(store)), name, keys);
         }

@@ -3,6 +3,7 @@ package dev.synod.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.admin.backup.Encryption;
 import dev.synod.storage.VolumeKeys;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

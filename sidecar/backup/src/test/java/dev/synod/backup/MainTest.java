@@ -155,6 +155,27 @@ final class MainTest {
     }
 
     @Test
+    void theKeyOfTheVolumeEncryptsABackupAndOpensItBesideALaterKeyForBackups(@TempDir Path folder)
+            throws Exception {
+        Site site = new Site(folder, "");
+        Path store = Files.createDirectory(folder.resolve("store"));
+        site.options.remove("--s3-endpoint");
+        site.options.put("--store", store.toString());
+        site.newKey();
+        String volumeKey = String.valueOf(site.options.remove("--key"));
+        site.variables.put("SYNOD_VOLUME_KEY", volumeKey);
+        String name = create(site, 1);
+        assertThat(Files.readString(store.resolve(name), StandardCharsets.ISO_8859_1).contains("secret-"))
+                .isFalse();
+
+        site.newKey();
+        site.variables.remove("SYNOD_VOLUME_KEY");
+        site.restoresNothing("is encrypted with the key", "encryptionKeySecret");
+        site.variables.put("SYNOD_VOLUME_KEY", volumeKey);
+        assertThat(site.restore("Latest")).isEqualTo(new Ended(0, "restored " + name));
+    }
+
+    @Test
     void anEncryptedBackupInABucketIsRestoredOnlyIfItIsIntactAndTheKeyFits(@TempDir Path folder)
             throws Exception {
         try (S3Server s3 = new S3Server(folder)) {

@@ -146,7 +146,7 @@ public final class Node implements Running {
             metrics.ofMember(host.loop()::status);
             metrics.ofCertificate(security::chain);
             AdminIdentity identity = new AdminIdentity(settings.text(Setting.CLUSTER_NAME),
-                    settings.memberName(), Version.current(), System.nanoTime());
+                    settings.memberName(), Version.current(), System.nanoTime(), keys.currentId());
             var probes = new Probes(runtime.probes().next(), loop,
                     () -> ports.areOpen() && host.loop().phase() != Phase.STARTING,
                     () -> ports.areOpen() && ready.getAsBoolean(), metrics, served.probeRoutes());

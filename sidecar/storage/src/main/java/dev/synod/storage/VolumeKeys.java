@@ -129,7 +129,7 @@ public final class VolumeKeys {
         }
         long id = in.getLong();
         if (!contain(id)) {
-            throw new IOException("it is encrypted with the key %s, which is missing"
+            throw new KeyMissingException("it is encrypted with the key %s, which is missing"
                     .formatted(Long.toHexString(id)));
         }
         byte[] salt = new byte[SALT_BYTES];
@@ -153,8 +153,26 @@ public final class VolumeKeys {
     }
 
     /** Whether new files are encrypted. */
-    boolean encrypt() {
+    public boolean encrypt() {
         return encrypting;
+    }
+
+    /** The id of the key for new files, as messages show it; empty if they are not encrypted. */
+    public String currentId() {
+        return encrypting ? Long.toHexString(current()) : "";
+    }
+
+    /** Only the key with this id, which then encrypts; {@link #NONE} if there is no such key. */
+    public VolumeKeys only(String id) {
+        List<Key> found = keys.stream().filter(key -> Long.toHexString(key.id).equals(id)).toList();
+        return found.isEmpty() ? NONE : new VolumeKeys(found, true, random);
+    }
+
+    /** Keys that encrypt as these do, and also read the files of the others. */
+    public VolumeKeys alsoReading(VolumeKeys others) {
+        List<Key> all = new ArrayList<>(keys);
+        all.addAll(others.keys);
+        return new VolumeKeys(List.copyOf(all), encrypting, random);
     }
 
     /** A random salt for a new file. */

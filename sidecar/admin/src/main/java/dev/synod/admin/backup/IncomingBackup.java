@@ -45,6 +45,11 @@ public final class IncomingBackup {
         return cluster;
     }
 
+    /** The id of the key with which the member encrypts its volume; empty if it has reported none. */
+    String volumeKeyId() {
+        return header.getVolumeKeyId();
+    }
+
     /** The revision of the state in it. */
     public long revision() {
         return header.getRevision();

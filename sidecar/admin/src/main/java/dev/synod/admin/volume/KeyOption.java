@@ -22,7 +22,7 @@ public final class KeyOption {
     // spotless:on
 
     /** The keys; none if neither the option nor the variable is set. */
-    VolumeKeys keys() {
+    public VolumeKeys keys() {
         String named = System.getenv("SYNOD_VOLUME_KEY");
         Path used = file != null || named == null || named.isEmpty() ? file : Path.of(named);
         try {

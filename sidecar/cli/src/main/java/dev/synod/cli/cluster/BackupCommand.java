@@ -1,6 +1,9 @@
 package dev.synod.cli.cluster;
 
 import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.backup.BackupKeyOption;
+import dev.synod.admin.backup.Encryption;
+import dev.synod.admin.backup.EncryptionOptions;
 import dev.synod.admin.backup.IncomingBackup;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
@@ -8,7 +11,9 @@ import dev.synod.admin.output.Output;
 import dev.synod.admin.port.AdminOptions;
 import dev.synod.admin.port.AdminPort;
 import dev.synod.storage.FileDiskRights;
+import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -34,13 +39,18 @@ import picocli.CommandLine.Spec;
                     The backup contains the state at one revision, which a quorum confirmed. synodctl \
                     volume restore reads it. The file exists only once it is complete. What was written to \
                     standard output is complete only if the exit status is 0.""",
+            "",
+            """
+                    The backup is encrypted with the key of --key, or else with the key of the volume, which \
+                    is known in the pod of a member. It cannot be restored without that key.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the backup is complete, and its digest is correct",
             "65:the data arrived damaged",
             "69:the member does not answer, or has no quorum",
             "73:the file exists, or cannot be written",
-            "74:standard output cannot be written; discard the partial output"},
+            "74:standard output cannot be written; discard the partial output",
+            "78:the volume of the member is encrypted, and no key was given"},
         footer = {"", "Examples:",
             "  synodctl backup -f monday.backup",
             "  synodctl backup --into /backups --keep 14",
@@ -51,6 +61,10 @@ public final class BackupCommand implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
 
     @Mixin private AdminOptions options = new AdminOptions();
+
+    @Mixin private BackupKeyOption key = new BackupKeyOption();
+
+    @Mixin private EncryptionOptions encryption = new EncryptionOptions();
 
     @ArgGroup(multiplicity = "1") private Place place = new Place();
 
@@ -79,6 +93,18 @@ public final class BackupCommand implements Callable<Integer> {
         // spotless:on
     }
 
+    /** A backup with the keys that encrypt it. */
+    private record Backup(IncomingBackup incoming, VolumeKeys keys) {
+        void writeTo(OutputStream out) throws IOException {
+            Encryption.write(incoming::writeTo, keys, out);
+        }
+
+        @Override
+        public String toString() {
+            return keys.encrypt() ? incoming + ", " + EncryptionOptions.describe(keys) : incoming.toString();
+        }
+    }
+
     @Override
     public Integer call() throws IOException {
         checkKeep();
@@ -90,8 +116,10 @@ public final class BackupCommand implements Callable<Integer> {
             refuseExisting(file);
             refuseFolder(file, file.toAbsolutePath().getParent());
         }
+        VolumeKeys own = key.keys();
         try (AdminPort port = options.open()) {
-            IncomingBackup backup = new IncomingBackup(port.backup());
+            IncomingBackup incoming = new IncomingBackup(port.backup());
+            Backup backup = new Backup(incoming, encryption.keysFor(incoming, own));
             if (folder != null) {
                 writeInto(backup, new BackupFolder(folder));
             } else if (file != null) {
@@ -104,8 +132,8 @@ public final class BackupCommand implements Callable<Integer> {
         return ExitStatus.OK.status();
     }
 
-    private void writeInto(IncomingBackup backup, BackupFolder backups) throws IOException {
-        Path target = backups.file(Instant.now(), backup.cluster());
+    private void writeInto(Backup backup, BackupFolder backups) throws IOException {
+        Path target = backups.file(Instant.now(), backup.incoming().cluster());
         write(backup, target);
         if (keep != null) {
             backups.prune(target, keep).forEach(old -> Output.line(spec, old + ": deleted"));
@@ -149,7 +177,7 @@ public final class BackupCommand implements Callable<Integer> {
      * Writes a temporary file and renames it once it is durable. The temporary file also excludes other
      * writers.
      */
-    private void write(IncomingBackup backup, Path target) throws IOException {
+    private void write(Backup backup, Path target) throws IOException {
         Path writing = target.resolveSibling(target.getFileName() + BackupFolder.WRITING);
         try (FileChannel channel = FileDiskRights.open(writing,
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

@@ -1,13 +1,17 @@
 package dev.synod.cli.volume;
 
 import dev.synod.admin.backup.BackupFolder;
+import dev.synod.admin.backup.BackupKeyOption;
+import dev.synod.admin.backup.Encryption;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
 import dev.synod.admin.volume.Target;
 import dev.synod.cli.command.Input;
+import dev.synod.storage.KeyMissingException;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
+import dev.synod.storage.VolumeKeys;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -33,12 +37,17 @@ import picocli.CommandLine.Spec;
                     Use this if no volume survived, or to return to an earlier state. The new volume \
                     contains the state in the backup, and belongs to the only voter of a cluster with a new \
                     id. Everything that was written after the backup is lost.""",
+            "",
+            """
+                    An encrypted backup is read with the keys of --volume-key and --key. Only --volume-key \
+                    encrypts the new volume.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the new volume was written",
             "64:--yes is missing: the plan was printed, and nothing was written",
             "65:the backup is incomplete or damaged, or the file is not a backup",
-            "73:the new folder cannot be used"},
+            "73:the new folder cannot be used",
+            "78:the backup is encrypted, and its key is missing"},
         footer = {"", "Examples:",
             "  synodctl volume restore monday.backup --into /mnt/new-member --address db-0.db:7401 --yes",
             "  synodctl volume restore /backups --into /var/lib/synod --address db-0.db:7401 --yes",
@@ -49,6 +58,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Spec CommandSpec spec = CommandSpec.create();
 
     @Mixin private Target target = new Target();
+
+    @Mixin private BackupKeyOption key = new BackupKeyOption();
 
     // spotless:off
     @ArgGroup(multiplicity = "1")
@@ -92,7 +103,30 @@ final class RestoreCommand implements Callable<Integer> {
                     .formatted(Input.name(file)));
         }
         in.unread(first);
-        return target.begin(LostCluster.ofBackup(in), destination.into);
+        return target.begin(read(in), destination.into);
+    }
+
+    private LostCluster read(InputStream stored) throws IOException, NotRecoverableException {
+        VolumeKeys ofVolume = target.keys();
+        try {
+            InputStream plain = Encryption.decrypted(stored, key.keys().alsoReading(ofVolume));
+            LostCluster lost = LostCluster.ofBackup(plain);
+            if (Encryption.decrypts(plain) && !ofVolume.encrypt()) {
+                Output.note(spec, """
+                        warning: the backup is encrypted, but the new volume is not; to encrypt it, set \
+                        --volume-key to a file that begins with a key""");
+            }
+            return lost;
+        } catch (KeyMissingException e) {
+            throw new CommandException(ExitStatus.CONFIGURATION, """
+                    %s cannot be restored: %s; set --volume-key or --key to a file that contains this key"""
+                    .formatted(Input.name(file), e.getMessage()), e);
+        } catch (Encryption.DamagedSegmentException e) {
+            throw new CommandException(ExitStatus.DATA,
+                    "%s is incomplete or damaged; copy the backup again, or use another one"
+                            .formatted(Input.name(file)),
+                    e);
+        }
     }
 
     private Path backup(Path asked) throws IOException {

@@ -9,8 +9,10 @@ import java.time.Duration;
  * @param memberName name of the member, free text
  * @param version version of the program
  * @param startedNanos start time, as {@link System#nanoTime}
+ * @param volumeKeyId id of the key that encrypts the volume; empty if there is none
  */
-public record AdminIdentity(String clusterName, String memberName, String version, long startedNanos) {
+public record AdminIdentity(String clusterName, String memberName, String version, long startedNanos,
+        String volumeKeyId) {
     Duration uptime() {
         return Duration.ofNanos(System.nanoTime() - startedNanos);
     }

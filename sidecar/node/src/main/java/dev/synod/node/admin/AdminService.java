@@ -483,7 +483,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
                             .setAppliedIndex(state.appliedIndex()).setRevision(state.revision())
                             .setDigest(state.digest()).setLengthBytes(snapshot.lengthBytes())
                             .setConfiguration(StatusMessages.of(status.configuration()))
-                            .setVersion(identity.version()))
+                            .setVersion(identity.version()).setVolumeKeyId(identity.volumeKeyId()))
                     .build());
             var backup = new BackupStream(stream, bulk, loop, snapshot);
             backupMemory.add(backup, state);

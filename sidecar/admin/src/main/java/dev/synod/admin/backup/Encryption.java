@@ -1,5 +1,6 @@
-package dev.synod.backup;
+package dev.synod.admin.backup;
 
+import dev.synod.storage.KeyMissingException;
 import dev.synod.storage.VolumeKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -9,31 +10,54 @@ import java.io.OutputStream;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encrypts a backup as a stream: each mebibyte becomes a segment in the form of {@link VolumeKeys#encrypted},
  * which is authenticated. The seal at the end of the backup reveals segments that are missing or out of
  * order. Without a key, the bytes stay as they are.
  */
-final class Encryption {
-    static final int SEGMENT_BYTES = 1 << 20;
+public final class Encryption {
+    /** The bytes of a backup in one segment. */
+    public static final int SEGMENT_BYTES = 1 << 20;
     /** The magic word, the id of the key, the salt, and the tag. */
     private static final int OVERHEAD_BYTES = 8 + 8 + 32 + 16;
     private static final byte[] MAGIC = "SYNODKEY".getBytes(StandardCharsets.US_ASCII);
 
     private Encryption() {}
 
-    /** Returns the same content, encrypted with the first of the keys. */
-    static Store.Content encrypted(Store.Content plain, VolumeKeys keys) {
-        return out -> {
-            Encrypting segments = new Encrypting(out, keys);
-            plain.writeTo(segments);
-            segments.endSegment();
-        };
+    /** The bytes of a backup. */
+    public interface Content {
+        /** Writes them, and leaves {@code out} open. */
+        void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Reads a backup that may be encrypted. The caller closes {@code stored}. */
-    static InputStream decrypted(InputStream stored, VolumeKeys keys) throws IOException {
+    /** A segment of an encrypted backup was changed or cut off. */
+    public static final class DamagedSegmentException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        DamagedSegmentException(@Nullable IOException cause) {
+            super("it is damaged", cause);
+        }
+    }
+
+    /** Writes the content, encrypted with the first of the keys, and leaves {@code out} open. */
+    public static void write(Content plain, VolumeKeys keys, OutputStream out) throws IOException {
+        Encrypting segments = new Encrypting(out, keys);
+        plain.writeTo(segments);
+        segments.endSegment();
+    }
+
+    /** Whether a stream that {@link #decrypted} has returned reads an encrypted backup. */
+    public static boolean decrypts(InputStream backup) {
+        return backup instanceof Decrypting;
+    }
+
+    /**
+     * Reads a backup that may be encrypted. The caller closes {@code stored}. A read can throw a
+     * {@link KeyMissingException} or a {@link DamagedSegmentException}.
+     */
+    public static InputStream decrypted(InputStream stored, VolumeKeys keys) throws IOException {
         PushbackInputStream in = new PushbackInputStream(stored, MAGIC.length);
         byte[] start = in.readNBytes(MAGIC.length);
         in.unread(start);
@@ -98,13 +122,23 @@ final class Encryption {
         private InputStream current() throws IOException {
             if (segment.available() == 0) {
                 byte[] stored = in.readNBytes(SEGMENT_BYTES + OVERHEAD_BYTES);
-                byte[] plain = keys.decrypted(stored);
+                byte[] plain = open(stored);
                 if (stored.length > 0 && plain.length == stored.length) {
-                    throw new IOException("it is damaged"); // this segment is not encrypted
+                    throw new DamagedSegmentException(null); // this segment is not encrypted
                 }
                 segment = new ByteArrayInputStream(plain);
             }
             return segment;
+        }
+
+        private byte[] open(byte[] stored) throws IOException {
+            try {
+                return keys.decrypted(stored);
+            } catch (KeyMissingException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new DamagedSegmentException(e);
+            }
         }
     }
 }
