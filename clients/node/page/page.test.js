@@ -150,6 +150,12 @@ test("the page has no errors, and loads nothing from elsewhere", () => {
   assert.deepEqual(requests.filter((url) => !url.startsWith(served.url)), []);
 });
 
+test("the data needs the secret of the address, which the page sends in no Referer", async () => {
+  assert.equal((await fetch(new URL("/overview.json", served.url))).status, 403);
+  const request = await page.waitForRequest("**/overview.json");
+  assert.ok(!(await request.allHeaders()).referer);
+});
+
 test("the page says when the cluster is unreachable, and when its command has ended", async () => {
   await sidecar.stop();
   await shows("#state", "Unreachable");

@@ -8,10 +8,14 @@ import com.sun.net.httpserver.HttpServer;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.output.Format;
 import dev.synod.admin.output.Tree;
+import dev.synod.spec.ClientToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -20,7 +24,10 @@ import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the live page and its data on loopback. It asks the cluster only while a browser asks for data. */
+/**
+ * Serves the live page and its data on loopback. It asks the cluster only while a browser asks for data.
+ * Every user of the machine can reach the port, so all paths begin with a secret.
+ */
 final class PageServer implements AutoCloseable {
     /** All browsers share an overview for this time. */
     private static final Duration FRESH = Duration.ofMillis(500);
@@ -39,6 +46,7 @@ final class PageServer implements AutoCloseable {
             base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
             require-trusted-types-for 'script'; trusted-types 'none'""";
 
+    private final String prefix = "/" + ClientToken.draw(new SecureRandom()) + "/";
     private final OverviewSource source;
     private final HttpServer server;
     private final ExecutorService threads =
@@ -62,8 +70,9 @@ final class PageServer implements AutoCloseable {
         server.start();
     }
 
-    int port() {
-        return server.getAddress().getPort();
+    /** The address of the page, with its secret. */
+    URI address() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort() + prefix);
     }
 
     private void serve(HttpExchange exchange) throws IOException {
@@ -73,6 +82,7 @@ final class PageServer implements AutoCloseable {
             headers.set("Content-Type", answer.type + "; charset=utf-8");
             headers.set("Content-Security-Policy", POLICY);
             headers.set("Cross-Origin-Resource-Policy", "same-origin");
+            headers.set("Referrer-Policy", "no-referrer");
             headers.set("X-Content-Type-Options", "nosniff");
             headers.set("Cache-Control", "no-store");
             headers.set("Allow", "GET");
@@ -96,12 +106,17 @@ final class PageServer implements AutoCloseable {
         if (!exchange.getRequestMethod().equals("GET")) {
             return Answer.refusal(405, "This page is read-only; use GET.");
         }
-        return switch (String.valueOf(exchange.getRequestURI().getPath())) {
-            case "/" -> file("page.html", "text/html");
-            case "/page.css" -> file("page.css", "text/css");
-            case "/page.js" -> file("page.js", "text/javascript");
-            case "/overview.json" -> overview();
-            default -> Answer.refusal(404, "There is no such page; open /.");
+        String path = String.valueOf(exchange.getRequestURI().getRawPath());
+        if (path.length() < prefix.length() || !MessageDigest.isEqual(prefix.getBytes(UTF_8),
+                path.substring(0, prefix.length()).getBytes(UTF_8))) {
+            return Answer.refusal(403, "Open the whole address that the command has printed.");
+        }
+        return switch (path.substring(prefix.length())) {
+            case "" -> file("page.html", "text/html");
+            case "page.css" -> file("page.css", "text/css");
+            case "page.js" -> file("page.js", "text/javascript");
+            case "overview.json" -> overview();
+            default -> Answer.refusal(404, "There is no such page.");
         };
     }
 

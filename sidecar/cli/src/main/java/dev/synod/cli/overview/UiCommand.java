@@ -17,8 +17,9 @@ import picocli.CommandLine.Spec;
         description = {"Serve a live page with the members, jobs, groups, locks, elections and sessions.",
             "",
             """
-                    The page is read-only, and only this machine can reach it. It shows all Synod namespaces \
-                    that this client may read, unless --namespace selects one.""",
+                    The page is read-only, and only this machine can reach it. Its address contains a \
+                    secret. It shows all Synod namespaces that this client may read, unless --namespace \
+                    selects one.""",
             ""},
         footer = {"", "Examples:",
             "  synodctl ui",

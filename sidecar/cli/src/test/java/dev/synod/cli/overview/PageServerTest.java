@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.GetOverviewResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,10 +23,16 @@ final class PageServerTest {
     private static final OverviewSource ORDERS =
             () -> GetOverviewResponse.newBuilder().setClusterName("orders").build();
 
-    /** Sends the lines of a request, which are separated by semicolons. */
+    /** Sends a request whose path is below the secret address of the page. */
     private static String ask(OverviewSource source, String request) throws IOException {
-        try (PageServer server = new PageServer(source, 0);
-                Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.port())) {
+        try (PageServer server = new PageServer(source, 0)) {
+            return send(server, request.replaceFirst("/", server.address().getPath()));
+        }
+    }
+
+    /** Sends the lines of a request, which are separated by semicolons. */
+    private static String send(PageServer server, String request) throws IOException {
+        try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), server.address().getPort())) {
             socket.getOutputStream()
                     .write((request + ";Connection: close;;").replace(";", "\r\n").getBytes(UTF_8));
             return new String(socket.getInputStream().readAllBytes(), UTF_8);
@@ -52,6 +59,18 @@ final class PageServerTest {
         assertThat(response.contains("orders")).isEqualTo(status == 200);
     }
 
+    @Test
+    void aRequestWithoutTheSecretOfThisPageGetsNeitherDataNorTheSecret() throws IOException {
+        try (PageServer server = new PageServer(ORDERS, 0); PageServer other = new PageServer(ORDERS, 0)) {
+            String own = server.address().getPath();
+            for (String path : List.of("/", "/overview.json", other.address().getPath() + "overview.json",
+                    own.substring(0, own.length() - 2) + "/overview.json")) {
+                assertThat(send(server, "GET " + path + " HTTP/1.1;Host: localhost"))
+                        .startsWith("HTTP/1.1 403").doesNotContain("orders", own.replace("/", ""));
+            }
+        }
+    }
+
     /** Some JDKs refuse this request themselves, with another status. */
     @Test
     void aRequestWithTwoHostsGetsNoData() throws IOException {
@@ -63,7 +82,7 @@ final class PageServerTest {
     void thePageForbidsOutsideResourcesAndInlineScripts() throws IOException {
         assertThat(ask(ORDERS, "GET / HTTP/1.1;Host: localhost").toLowerCase(Locale.ROOT))
                 .contains("content-security-policy: default-src 'none'; script-src 'self';",
-                        "<!doctype html>");
+                        "referrer-policy: no-referrer", "<!doctype html>");
     }
 
     @Test
