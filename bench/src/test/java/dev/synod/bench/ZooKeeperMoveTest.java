@@ -99,7 +99,7 @@ final class ZooKeeperMoveTest {
             }
 
             int status = Main.commandLine().execute("zookeeper", "import",
-                    "127.0.0.1:" + server.getClientPort(), "--auth", "digest:anna:secret", "--admin",
+                    "127.0.0.1:" + server.getClientPort(), "--auth-file", authFile(), "--admin",
                     "127.0.0.1:" + member.node().ports().ofAdmin());
 
             assertThat(status).isZero();
@@ -112,10 +112,16 @@ final class ZooKeeperMoveTest {
         }
     }
 
+    private static String authFile() throws Exception {
+        Path file = Files.writeString(Files.createTempFile("auth", ""), "digest:anna:secret");
+        file.toFile().deleteOnExit();
+        return file.toString();
+    }
+
     private static int export(LoopbackMember member, ZooKeeperServerEmbedded server, String... more)
             throws Exception {
         List<String> arguments = new ArrayList<>(List.of("zookeeper", "export",
-                "127.0.0.1:" + server.getClientPort(), "--auth", "digest:anna:secret", "--admin",
+                "127.0.0.1:" + server.getClientPort(), "--auth-file", authFile(), "--admin",
                 "127.0.0.1:" + member.node().ports().ofAdmin()));
         arguments.addAll(List.of(more));
         return Main.commandLine().execute(arguments.toArray(String[]::new));

@@ -184,8 +184,20 @@ final class SettingsTest {
 
     @Test
     void aPasswordInPlaceOfADigestIsRefusedAndNotShown() {
-        refused("--zookeeper-super-digest", "super:secret").hasMessageContainingAll("openssl", "base64")
-                .hasMessageNotContaining("secret");
+        assertThatThrownBy(
+                () -> FrontEndRegistry.check(of().with(Setting.ZOOKEEPER_SUPER_DIGEST, "super:secret")))
+                .hasMessageContainingAll("openssl", "base64").hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theDigestOfTheSuperuserIsAcceptedInAVariableButNotInTheArguments() throws StartException {
+        String digest = "super:" + "A".repeat(27) + "=";
+        refused("--zookeeper-super-digest=" + digest).hasMessageContaining("SYNOD_ZOOKEEPER_SUPER_DIGEST")
+                .hasMessageNotContaining(digest);
+        assertThat(
+                Settings.of(List.of(INSECURE, PEERS, ADMIN), Map.of("SYNOD_ZOOKEEPER_SUPER_DIGEST", digest))
+                        .text(Setting.ZOOKEEPER_SUPER_DIGEST))
+                .isEqualTo(digest);
     }
 
     @Test

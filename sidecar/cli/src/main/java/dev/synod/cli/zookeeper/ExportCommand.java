@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {"0:both trees are equal",
             "1:nodes on the server differ, see --overwrite; or nodes change all the time, see --follow",
             "69:the server or the member does not answer",
-            "77:an access control list on the server does not permit it, see --auth"},
+            "77:an access control list on the server does not permit it, see --auth-file"},
         footer = {"", "Examples:",
             "  synodctl zookeeper export zookeeper:2181/orders",
             "  synodctl zookeeper export zookeeper:2181 --from /old --overwrite"})

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
                 use the copy already""",
             "65:a node is too large, or no client of Synod can satisfy its access control list",
             "69:the server or the member does not answer",
-            "77:the server hides a node or its access control list; see --auth"},
+            "77:the server hides a node or its access control list; see --auth-file"},
         footer = {"", "Examples:",
             "  synodctl zookeeper import zookeeper:2181/orders",
             "  synodctl zookeeper import zookeeper:2181 --into /old",

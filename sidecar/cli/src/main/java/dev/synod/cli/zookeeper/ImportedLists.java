@@ -34,8 +34,8 @@ final class ImportedLists {
             if (entry.scheme().equals("digest") && entry.id().endsWith(":x")) {
                 throw new CommandException(ExitStatus.DENIED, """
                         the ZooKeeper server hides the password in the entry %s of %s, so a copy would lock \
-                        its owner out: add --auth digest:USER:PASSWORD for a user who may administer the \
-                        node, or for the superuser"""
+                        its owner out: add --auth-file with digest:USER:PASSWORD of a user who may \
+                        administer the node, or of the superuser"""
                         .formatted(ZkAcl.text(entry), path));
             }
             reachable |= Acls.isValid(entry) ? entry.permissions() : 0;

@@ -246,15 +246,17 @@ final class TreeClient implements AutoCloseable {
     private void authenticate(String credentials) {
         int colon = credentials.indexOf(':');
         if (colon <= 0) {
-            throw new CommandException(ExitStatus.USAGE,
-                    "--auth must be a scheme and credentials, such as digest:anna:secret");
+            throw new CommandException(ExitStatus.USAGE, """
+                    each line of --auth-file or SYNOD_ZOOKEEPER_AUTH must be a scheme and credentials, such \
+                    as digest:anna:secret""");
         }
         Bytes proof = Bytes.of(credentials.substring(colon + 1).getBytes(StandardCharsets.UTF_8));
         TreeRequest none = new TreeRequest.Sync("");
         Answer answer = await(send(none, xid -> ClientForms.frame(
                 out -> ClientForms.writeCredentials(out, credentials.substring(0, colon), proof))), none);
         if (answer.error() != ErrorCode.OK) {
-            throw new CommandException(ExitStatus.DENIED, host + " refuses the credentials of --auth");
+            throw new CommandException(ExitStatus.DENIED,
+                    host + " refuses the credentials of --auth-file or SYNOD_ZOOKEEPER_AUTH");
         }
     }
 

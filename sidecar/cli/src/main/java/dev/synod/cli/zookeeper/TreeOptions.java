@@ -15,15 +15,17 @@ import dev.synod.state.tree.TreeOutcome;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options for the port of ZooKeeper's protocol, and the errors of its requests. */
 final class TreeOptions {
     private static final String SERVER = "127.0.0.1:2181";
+
+    @Mixin private AuthOptions auth = new AuthOptions();
 
     // spotless:off
     @Option(names = "--server", paramLabel = "ADDRESS",
@@ -32,12 +34,6 @@ final class TreeOptions {
                     node at the end, such as /app, all paths are below that node. Default $SYNOD_ZOOKEEPER, \
                     else 127.0.0.1:2181.""")
     private @Nullable String server;
-
-    @Option(names = "--auth", paramLabel = "SCHEME:CREDENTIALS",
-            description = """
-                    Credentials such as digest:anna:secret, for nodes with an access control list. Can be \
-                    repeated.""")
-    private List<String> credentials = new ArrayList<>();
 
     @Option(names = "--token-file", paramLabel = "FILE",
             description = """
@@ -57,10 +53,6 @@ final class TreeOptions {
                 : variable == null || variable.isEmpty() ? SERVER : variable);
     }
 
-    List<String> credentials() {
-        return credentials;
-    }
-
     Duration timeout() {
         if (timeout.isZero()) {
             throw new CommandException(ExitStatus.USAGE, "--timeout is 0; allowed: a longer duration, "
@@ -70,6 +62,7 @@ final class TreeOptions {
     }
 
     TreeClient open() {
+        List<String> credentials = auth.credentials();
         if (server == null) {
             StartingAgent.await(System.getenv().getOrDefault("SYNOD_ZOOKEEPER", SERVER), "SYNOD_ZOOKEEPER");
         }
@@ -145,11 +138,11 @@ final class TreeOptions {
                     "the parent of %s is ephemeral and cannot have children".formatted(path));
             case NO_AUTH -> new CommandException(ExitStatus.DENIED, """
                     the access control list or the access rules do not permit this for %s: prove who you \
-                    are with --auth digest:USER:PASSWORD, or see your rights with synodctl whoami"""
+                    are with --auth-file, or see your rights with synodctl whoami"""
                     .formatted(path));
             case INVALID_ACL -> new CommandException(ExitStatus.USAGE, """
                     the access control list for %s is not valid; allowed schemes: world with the id anyone, \
-                    ip, digest with USER:HASH, and auth together with --auth digest:USER:PASSWORD"""
+                    ip, digest with USER:HASH, and auth together with --auth-file"""
                     .formatted(path));
             case BAD_ARGUMENTS -> new CommandException(ExitStatus.USAGE, """
                     '%s' is not a valid path: it must begin with / and have no empty part, and some nodes \

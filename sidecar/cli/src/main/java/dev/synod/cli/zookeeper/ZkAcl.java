@@ -22,13 +22,13 @@ import picocli.CommandLine.Parameters;
             """
                     An entry is SCHEME:ID:PERMISSIONS, as in zkCli. The permissions are letters of cdrwa: \
                     create and delete children, read, write, and change this list (admin). auth stands for \
-                    the identities of --auth.""",
+                    the identities of --auth-file.""",
             ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the list was printed or replaced", "1:there is no such node"},
         footer = {"", "Examples:",
             "  synodctl zk acl /config",
-            "  synodctl zk acl /config world:anyone:r auth::cdrwa --auth digest:anna:secret"})
+            "  synodctl zk acl /config world:anyone:r auth::cdrwa --auth-file anna.txt"})
 final class ZkAcl implements Callable<Integer> {
     /** The letter of each permission, from the lowest bit on. */
     private static final String LETTERS = "rwcda";

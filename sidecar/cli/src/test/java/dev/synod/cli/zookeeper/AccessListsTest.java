@@ -7,19 +7,20 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.Run;
 import dev.synod.state.tree.Acl;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An import locks nobody out, and an administrator can repair a list that does. */
 @Timeout(120)
 final class AccessListsTest {
-    private static final String AUTH = "--auth=digest:app:secret";
-
     private final List<String> warnings = new ArrayList<>();
     private final ImportedLists lists = new ImportedLists(warnings::add);
 
@@ -50,7 +51,8 @@ final class AccessListsTest {
 
     @Tag("whole")
     @Test
-    void aHiddenPasswordStopsTheImportBeforeItsFirstWrite() throws Exception {
+    void aHiddenPasswordStopsTheImportBeforeItsFirstWrite(@TempDir Path folder) throws Exception {
+        String auth = "--auth-file=" + Files.writeString(folder.resolve("auth"), "digest:app:secret\n");
         try (TreeMember from = new TreeMember();
                 TreeMember to = new TreeMember()) {
             from.zk("create", "/app");
@@ -58,16 +60,16 @@ final class AccessListsTest {
                 from.zk("create", large, "x".repeat(400_000));
             }
             from.zk("create", "/app/state", "1");
-            from.zk("acl", "/app/state", "world:anyone:r", "auth::cdrwa", AUTH);
+            from.zk("acl", "/app/state", "world:anyone:r", "auth::cdrwa", auth);
 
             Run run = Run.of("zookeeper", "import", from.server() + "/app", "--admin", to.admin());
             assertThat(run.status()).isEqualTo(ExitStatus.DENIED.status());
-            assertThat(run.err()).contains("digest:app:x", "/app/state", "--auth");
+            assertThat(run.err()).contains("digest:app:x", "/app/state", "--auth-file");
             assertThat(to.zk("get", "/app").status()).isEqualTo(ExitStatus.NO.status());
 
-            run = Run.of("zookeeper", "import", from.server() + "/app", "--admin", to.admin(), AUTH);
+            run = Run.of("zookeeper", "import", from.server() + "/app", "--admin", to.admin(), auth);
             assertThat(run.status()).as(run.err()).isZero();
-            assertThat(to.zk("set", "/app/state", "2", AUTH).status()).isZero();
+            assertThat(to.zk("set", "/app/state", "2", auth).status()).isZero();
         }
     }
 

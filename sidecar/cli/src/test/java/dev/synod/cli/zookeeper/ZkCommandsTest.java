@@ -7,19 +7,27 @@ import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
 import dev.synod.cli.Run;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Commands for nodes, with a member that serves ZooKeeper's protocol. */
 @Tag("whole")
 @Timeout(120)
 final class ZkCommandsTest {
     private static TreeMember member;
+
+    @TempDir private Path folder = Path.of("");
 
     @BeforeAll
     static void start() {
@@ -29,6 +37,38 @@ final class ZkCommandsTest {
     @AfterAll
     static void stop() {
         member.close();
+    }
+
+    private String auth(String line) {
+        try {
+            return "--auth-file=" + Files.writeString(folder.resolve("auth"), line + "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aPasswordInTheArgumentsIsRefusedAndNotShown() {
+        String password = "digest:anna:correct-horse";
+        for (Run run : List.of(member.zk("get", "/", "--auth", password),
+                member.zk("get", "/", "--auth-file", password),
+                Run.of("zookeeper", "import", member.server(), "--admin", member.admin(), "--auth", password),
+                Run.of("zookeeper", "export", member.server(), "--admin", member.admin(), "--auth",
+                        password))) {
+            assertRefused(run, ExitStatus.USAGE, "--auth-file");
+            assertThat(run.err()).doesNotContain("correct-horse");
+        }
+    }
+
+    @Test
+    void theCredentialsCanBeInAVariable() throws Exception {
+        assertDone(member.zk("create", "/private"), "/private\n");
+        assertDone(member.zk("acl", "/private", "auth::cdrwa", auth("digest:anna:secret")), "");
+        Process get = Run.inOwnProcess(
+                List.of("zk", "get", "/private", "--timeout", "60s", "--server", member.server()),
+                Map.of("SYNOD_ZOOKEEPER_AUTH", "digest:anna:secret"));
+        assertThat(get.waitFor()).isZero();
+        assertDone(member.zk("delete", "/private"), "");
     }
 
     private static void assertDone(Run run, String out) {
@@ -67,27 +107,27 @@ final class ZkCommandsTest {
         assertRefused(member.zk("set", "/zookeeper/quota", "x", "--version", "7"), ExitStatus.NO,
                 "another version");
         assertRefused(member.zk("create", "none"), ExitStatus.USAGE, "must begin with /");
-        assertRefused(member.zk("set", "/zookeeper/config", "x"), ExitStatus.DENIED, "--auth");
-        assertRefused(member.zk("get", "/", "--auth", "anna"), ExitStatus.USAGE, "digest:anna:secret");
-        assertRefused(member.zk("get", "/", "--auth", "sasl:anna"), ExitStatus.DENIED, "--auth");
+        assertRefused(member.zk("set", "/zookeeper/config", "x"), ExitStatus.DENIED, "--auth-file");
+        assertRefused(member.zk("get", "/", auth("anna")), ExitStatus.USAGE, "digest:anna:secret");
+        assertRefused(member.zk("get", "/", auth("sasl:anna")), ExitStatus.DENIED, "--auth-file");
     }
 
     @Test
     void anAccessControlListIsPrintedInTheFormInWhichItIsSet() {
-        String anna = "digest:anna:secret";
+        String anna = auth("digest:anna:secret");
         assertDone(member.zk("create", "/acl"), "/acl\n");
         assertDone(member.zk("acl", "/acl"), "world:anyone:cdrwa\n");
-        assertDone(member.zk("acl", "/acl", "world:anyone:r", "auth::wa", "ip:10.0.0.0/8:cd", "--auth", anna),
+        assertDone(member.zk("acl", "/acl", "world:anyone:r", "auth::wa", "ip:10.0.0.0/8:cd", anna),
                 "");
-        assertThat(member.zk("acl", "/acl", "--auth", anna).out())
+        assertThat(member.zk("acl", "/acl", anna).out())
                 .matches("world:anyone:r\ndigest:anna:[^:]+=:wa\nip:10.0.0.0/8:cd\n");
-        assertRefused(member.zk("acl", "/acl", "world:anyone:cdrwa"), ExitStatus.DENIED, "--auth");
+        assertRefused(member.zk("acl", "/acl", "world:anyone:cdrwa"), ExitStatus.DENIED, "--auth-file");
         assertRefused(member.zk("acl", "/acl", "auth::a"), ExitStatus.USAGE, "/acl", "auth together with");
         for (String wrong : List.of("world:anyone", "world:anyone:x", "world:anyone:", "r")) {
             assertRefused(member.zk("acl", "/acl", wrong), ExitStatus.USAGE, "'" + wrong + "'",
                     "such as world:anyone:r");
         }
-        assertDone(member.zk("acl", "/acl", "world:anyone:cdrwa", "--auth", anna), "");
+        assertDone(member.zk("acl", "/acl", "world:anyone:cdrwa", anna), "");
         assertDone(member.zk("delete", "/acl"), "");
     }
 

@@ -53,7 +53,8 @@ public enum Setting {
             the session timeout if empty"""),
     ZOOKEEPER_SUPER_DIGEST(new Kind.Text(), null, """
             client of ZooKeeper that may do everything, as in ZooKeeper's property superDigest: a user, a \
-            colon, and the SHA-1 of `user:password` in Base64; none if empty"""),
+            colon, and the SHA-1 of `user:password` in Base64; none if empty. Set it in the environment or \
+            the settings file: the flag is refused, because all users of the machine can see it"""),
     POD_ADDRESS(new Kind.Ip(), null, """
             IP address of this pod, which clients of ZooKeeper have in access control lists with the scheme \
             `ip`; the address of their connection if empty. A gate connects to it"""),
@@ -189,6 +190,11 @@ public enum Setting {
     /** The environment variable: {@code SYNOD_ELECTION_TIMEOUT}. */
     public String variable() {
         return "SYNOD_" + name();
+    }
+
+    /** Whether the value must not be in the arguments of the process, which other users can read. */
+    boolean isSecret() {
+        return this == ZOOKEEPER_SUPER_DIGEST;
     }
 
     /** The type of its values. */

@@ -75,6 +75,11 @@ public final class Settings {
             int equals = argument.indexOf('=');
             String flag = equals < 0 ? argument : argument.substring(0, equals);
             Setting setting = flagged(flag);
+            if (setting.isSecret()) {
+                throw new StartException(ExitCode.USAGE, """
+                        %s shows a secret to all users of this machine; set the variable %s instead, or %s \
+                        in the file of --config""".formatted(flag, setting.variable(), setting.key()));
+            }
             if (setting.kind() instanceof Kind.Secret) {
                 throw new StartException(ExitCode.USAGE,
                         "%s would show the secret to other users of this machine; set %s instead"

@@ -40,7 +40,7 @@ public final class ZooKeeperFrontEnd implements FrontEnd {
             throw new StartException(ExitCode.USAGE, """
                     %s is not a user, a colon and a digest. For the user super, set it to super: and the \
                     output of `printf %%s 'super:PASSWORD' | openssl dgst -sha1 -binary | base64`"""
-                    .formatted(Setting.ZOOKEEPER_SUPER_DIGEST.flag()));
+                    .formatted(Setting.ZOOKEEPER_SUPER_DIGEST.key()));
         }
     }
 
