@@ -1,5 +1,6 @@
 package dev.synod.testkit;
 
+import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
 import dev.synod.testkit.link.LinkProxy;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.net.UnknownHostException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The network between members. Each member reaches each other one through a separate proxy, so that a link
@@ -22,6 +24,9 @@ final class Links implements AutoCloseable {
 
     private final Map<Ends, LinkProxy> proxies = new HashMap<>();
 
+    /** The port of a member for the port of each proxy that leads to it. */
+    private final Map<Integer, Integer> targets = new ConcurrentHashMap<>();
+
     /** Returns the address of a member in the configuration. */
     static String address(String name) {
         return name + ":" + PORT;
@@ -29,9 +34,18 @@ final class Links implements AutoCloseable {
 
     /** Returns how the member {@code dialing} finds its peers, after {@link #open}. */
     Resolver from(String dialing) {
-        return address -> {
-            LinkProxy proxy = proxy(new Ends(dialing, address.host()));
-            return new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port());
+        return new Resolver() {
+            @Override
+            public InetSocketAddress resolve(HostPort address) throws UnknownHostException {
+                LinkProxy proxy = proxy(new Ends(dialing, address.host()));
+                return new InetSocketAddress(InetAddress.getLoopbackAddress(), proxy.port());
+            }
+
+            @Override
+            public InetSocketAddress behind(InetSocketAddress resolved) {
+                return new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"),
+                        targets.getOrDefault(resolved.getPort(), resolved.getPort()));
+            }
         };
     }
 
@@ -47,7 +61,9 @@ final class Links implements AutoCloseable {
     synchronized void open(String dialed, int port, List<String> others) throws IOException {
         for (String dialing : others) {
             if (!dialing.equals(dialed)) {
-                proxies.put(new Ends(dialing, dialed), new LinkProxy(0, port, (from, to) -> dialing));
+                LinkProxy proxy = new LinkProxy(0, port, (from, to) -> dialing);
+                proxies.put(new Ends(dialing, dialed), proxy);
+                targets.put(proxy.port(), port);
             }
         }
     }

@@ -148,7 +148,7 @@ public final class TestCluster implements AutoCloseable {
 
     private Settings settings(String name) throws StartException {
         Settings settings = LoopbackMember.settings(folder.resolve(name), name, "127.0.0.1")
-                .with(Setting.CLUSTER_NAME, "test");
+                .with(Setting.CLUSTER_NAME, "test").with(Setting.OWNER_ONLY, "true");
         if (clients != null) {
             for (Map.Entry<Setting, String> setting : clients.settings().entrySet()) {
                 settings = settings.with(setting.getKey(), setting.getValue());

@@ -115,6 +115,9 @@ public final class Node implements Running {
         EventLoop loop = runtime.loop();
         Dialer dialer =
                 runtime.own(new Dialer(runtime.name(), runtime.loops(), security::client, resolver));
+        if (settings.isOwnerOnly()) {
+            dialer.onlyToOwner();
+        }
         Metrics metrics = runtime.own(new Metrics(runtime.bulk()));
         runtime.steps().bindTo(metrics.registry());
         PeerLinks links = new PeerLinks(loop, dialer, metrics.registry(),
@@ -162,6 +165,7 @@ public final class Node implements Running {
             ports.opened();
             runtime.bulk().execute(security::refresh);
             runtime.bulk().every(REFRESH, security::refresh);
+            runtime.bulk().every(REFRESH, ports::refreshSecrets);
             runtime.bulk().every(RULES_REFRESH, forApplications.access()::refresh);
             meters.delays().watch(loop);
             loop.scheduleWithFixedDelay(() -> {

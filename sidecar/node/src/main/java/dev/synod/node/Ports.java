@@ -28,6 +28,7 @@ import dev.synod.node.socket.FairReads;
 import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
+import dev.synod.node.tls.OwnerCheck;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.PeerLinks;
@@ -66,6 +67,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -116,6 +118,7 @@ public final class Ports implements AutoCloseable {
     private final Map<Setting, InetSocketAddress> bound = new EnumMap<>(Setting.class);
     private final List<Server> servers = new ArrayList<>();
     private final List<Channel> channels = new ArrayList<>();
+    private final List<OwnerCheck> owners = new CopyOnWriteArrayList<>();
     private final Connections applications;
     private final Connections peers;
     private final Connections administrators;
@@ -186,10 +189,17 @@ public final class Ports implements AutoCloseable {
         ServerInterceptor lookers =
                 security.allow(EnumSet.of(PeerRole.OPERATOR, PeerRole.MEMBER), AdminService::noRole);
         ServerInterceptor actors = security.allow(EnumSet.of(PeerRole.OPERATOR), AdminService::noRole);
+        OwnerCheck owner = ownerCheck(Setting.LISTEN_ADMIN);
+        if (owner != null) {
+            owner.publish(); // first, because synodctl treats a refusal as final
+        }
         serve(Setting.LISTEN_ADMIN, administrators, security.server(), server -> {
             keepAlive(server).addService(ReadableRequests.of(service.with(served.forAdministrators)));
             if (lookers != null && actors != null) {
                 server.intercept(new AdminRoles(lookers, actors));
+            }
+            if (owner != null) {
+                server.intercept(owner);
             }
             server.intercept(new AdminAudit(new AuditLog(loops.next()))); // the last one sees a call first
         });
@@ -204,6 +214,7 @@ public final class Ports implements AutoCloseable {
         links.connections(peers::from);
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
         ServerInterceptor agents = security.allowPeers(EnumSet.of(PeerRole.AGENT, PeerRole.MEMBER));
+        OwnerCheck owner = ownerCheck(Setting.LISTEN_PEERS);
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
@@ -223,7 +234,32 @@ public final class Ports implements AutoCloseable {
                     return known;
                 }
             });
+            if (owner != null) {
+                server.intercept(owner);
+            }
         });
+        if (owner != null) {
+            owner.publish(); // last, because peers send their data to a port that has a secret
+        }
+    }
+
+    /** The check for a port of a local cluster; null for other members. */
+    private @Nullable OwnerCheck ownerCheck(Setting port) throws StartException {
+        if (!settings.isOwnerOnly()) {
+            return null;
+        }
+        if (settings.address(port).port() == 0) {
+            throw new StartException(ExitCode.USAGE, "%s is %s with %s; allowed: a port other than 0"
+                    .formatted(port.flag(), settings.text(port), Setting.OWNER_ONLY.flag()));
+        }
+        OwnerCheck check = new OwnerCheck(address(port), settings.path(Setting.ACCESS_FILE) != null);
+        owners.add(check);
+        return check;
+    }
+
+    /** Writes the secrets of a local cluster again if they were deleted. May block. */
+    void refreshSecrets() {
+        owners.forEach(OwnerCheck::refresh);
     }
 
     /**
@@ -449,6 +485,7 @@ public final class Ports implements AutoCloseable {
     /** Closes all ports, sockets and connections. */
     @Override
     public void close() {
+        owners.forEach(OwnerCheck::close);
         channels.forEach(channel -> channel.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS));
         servers.forEach(Server::shutdownNow);
         for (Server server : servers) {

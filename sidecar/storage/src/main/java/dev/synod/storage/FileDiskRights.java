@@ -51,6 +51,11 @@ public final class FileDiskRights {
         Files.createDirectories(folder, attributes(folder, FOLDER));
     }
 
+    /** Takes the rights of all others from a folder that exists. */
+    public static void restrictFolder(Path folder) {
+        restrict(folder, FOLDER);
+    }
+
     private static FileAttribute<?>[] attributes(Path path, Set<PosixFilePermission> mode) {
         return hasModes(path)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(mode)}

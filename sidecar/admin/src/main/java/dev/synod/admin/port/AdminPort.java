@@ -23,12 +23,14 @@ import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.node.core.StartException;
 import dev.synod.node.tls.CertificateFiles;
+import dev.synod.node.tls.OwnerProof;
 import dev.synod.state.InitialState;
 import dev.synod.state.tree.TreeForms;
 import dev.synod.state.tree.TreeImport;
 import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptors;
+import io.grpc.CompositeChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -66,7 +68,7 @@ public final class AdminPort implements AutoCloseable {
     }
 
     /**
-     * Connects when it is first used, without encryption.
+     * Connects when it is first used, without encryption. A local cluster of this user gets its secret.
      *
      * @param address host:port
      */
@@ -76,7 +78,9 @@ public final class AdminPort implements AutoCloseable {
 
     /** Like {@link #AdminPort(String)}, with another time limit for ordinary calls. */
     public AdminPort(String address, Duration callTimeout) {
-        this(address, channel(address, InsecureChannelCredentials.create(), null), callTimeout);
+        this(address, channel(address,
+                CompositeChannelCredentials.create(InsecureChannelCredentials.create(), OwnerProof.ifKnown()),
+                null), callTimeout);
     }
 
     /**

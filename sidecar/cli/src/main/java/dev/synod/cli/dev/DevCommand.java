@@ -4,10 +4,15 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.child.ProcessFamily;
 import dev.synod.cli.dev.LocalCluster.LocalMember;
+import dev.synod.node.core.HostPort;
 import dev.synod.node.testing.PortBlock;
+import dev.synod.node.tls.OwnerFolder;
+import dev.synod.spec.ClientToken;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -261,6 +266,23 @@ public final class DevCommand implements Callable<Integer> {
         return Files.createTempFile("synod-agent-", ".log");
     }
 
+    private static boolean anyHasRules(List<String> addresses) throws UnknownHostException {
+        for (String text : addresses) {
+            HostPort address = HostPort.parse(text.strip());
+            if (address != null && address.isLoopback() && OwnerFolder.hasRules(address.resolve())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Without a token, every user of the machine would get the rights of the agent through its ports. */
+    private static Path agentToken() throws IOException {
+        Path token = Files.createTempFile("synod-agent-", ".token"); // only its owner may read it
+        token.toFile().deleteOnExit();
+        return Files.writeString(token, ClientToken.draw(new SecureRandom()) + "\n");
+    }
+
     /** @param more environment variables of the application, beside the address of the agent */
     private int runApplication(Console console, Ending ending, List<String> addresses, String name,
             Path log, Map<String, String> more) throws IOException, InterruptedException {
@@ -270,15 +292,20 @@ public final class DevCommand implements Callable<Integer> {
                     give the addresses of its members with --members""");
         }
         Ports ports = Ports.any();
-        try (Supervised agent = new Supervised(addresses.size(), "agent",
-                JavaProgram.agent(name, addresses, ports), log, console)) {
+        List<String> arguments = JavaProgram.agent(name, addresses, ports);
+        Map<String, String> environment = new HashMap<>(more);
+        if (anyHasRules(addresses)) {
+            String token = agentToken().toString();
+            arguments.addAll(List.of("--token-file", token));
+            environment.put("SYNOD_TOKEN_FILE", token);
+        }
+        try (Supervised agent = new Supervised(addresses.size(), "agent", arguments, log, console)) {
             ending.agent(agent);
             agent.start();
             awaitAgent(agent, ports, log); // if this fails, the log is kept, and the message names it
             if (!startsCluster()) {
                 log.toFile().deleteOnExit();
             }
-            Map<String, String> environment = new HashMap<>(more);
             environment.put("SYNOD_ENDPOINT", Ports.loopback(ports.api()));
             environment.put("SYNOD_HTTP_ENDPOINT", Ports.loopback(ports.http()));
             int status = run(console, ending, environment);

@@ -90,6 +90,9 @@ final class JavaProgram {
         List<String> arguments = new ArrayList<>(List.of("--volume", state.volume(member).toString()));
         arguments.addAll(SettingFlags.of(file.tuning()));
         arguments.addAll(common(plan.name(), member.name(), member.ports()));
+        if (member.dialed() == member.ports().peers()) { // peers find no secret for the proxies of a test
+            arguments.add("--owner-only");
+        }
         return arguments;
     }
 

@@ -96,6 +96,9 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Starts all members, creates the cluster if it does not exist, and returns when it works. */
     public void start() throws IOException, InterruptedException {
+        if (clients.exist()) {
+            state.makePrivate();
+        }
         Bootstrap bootstrap = new Bootstrap(state, plan);
         boolean begins = bootstrap.check();
         refuseTakenPorts();

@@ -47,7 +47,8 @@ final class SidecarForTests {
         LoopbackMember started;
         try {
             started = LoopbackMember.alone(
-                    LoopbackMember.settings(state.path().resolve("member-0"), "member-0", "127.0.0.1"),
+                    LoopbackMember.settings(state.path().resolve("member-0"), "member-0", "127.0.0.1")
+                            .with(Setting.OWNER_ONLY, "true"),
                     this::halt);
         } catch (StartException e) {
             throw new CommandException(ExitStatus.UNAVAILABLE, "the member did not start: " + e.getMessage(),

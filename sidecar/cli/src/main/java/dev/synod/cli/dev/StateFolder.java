@@ -3,6 +3,7 @@ package dev.synod.cli.dev;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.api.TextFile;
+import dev.synod.node.tls.OwnerFolder;
 import dev.synod.storage.FileDiskRights;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,6 +76,25 @@ public final class StateFolder implements AutoCloseable {
                     folder + " is in use by another synodctl dev: stop it, or use another folder");
         }
         return channel;
+    }
+
+    /**
+     * Takes away the rights of other users, who could otherwise replace the rules and the tokens.
+     *
+     * @throws CommandException if the folder, or the folder of the rules, belongs to another user
+     */
+    void makePrivate() throws IOException {
+        for (Path each : List.of(folder, access())) {
+            if (!Files.exists(each)) {
+                continue;
+            }
+            if (!OwnerFolder.isOwn(each.toRealPath())) {
+                throw new CommandException(ExitStatus.CANNOT_CREATE, """
+                        %s belongs to another user, who could replace the access rules: use a folder of your \
+                        own, or one that does not exist yet""".formatted(each));
+            }
+            FileDiskRights.restrictFolder(each.toRealPath());
+        }
     }
 
     /** The path of the folder. */

@@ -1,13 +1,28 @@
 package dev.synod.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.admin.v1.AdminServiceGrpc;
+import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.cli.Main;
 import dev.synod.cli.Run;
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +52,8 @@ final class LocalRightsTest {
     @Test
     void eachClientMayDoWhatTheFileSays() throws Exception {
         Path file = Files.writeString(folder.resolve("shop.yaml"), FILE);
-        Path data = folder.resolve("data");
+        Path data = Files.createDirectory(folder.resolve("data"));
+        Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
         StringWriter said = new StringWriter();
         Console console = new Console(new PrintWriter(said), true, false);
         try (LocalCluster cluster =
@@ -48,6 +64,14 @@ final class LocalRightsTest {
             Path web = data.resolve("access/containers/web").toAbsolutePath();
             Path worker = web.resolveSibling("worker");
             assertThat(said.toString()).contains(web.toString(), worker.toString());
+
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
+                    .isEqualTo("rwx------");
+            assertRefusesOtherUsers(member.address(), HealthGrpc.getCheckMethod(),
+                    HealthCheckRequest.getDefaultInstance());
+            assertRefusesOtherUsers(Ports.loopback(member.ports().admin()),
+                    AdminServiceGrpc.getGetStatusMethod(), GetStatusRequest.getDefaultInstance());
+            assertThat(Run.of("status", "--admin", "localhost:" + member.ports().admin()).status()).isZero();
 
             Run written = kv(member, "put", "config/color", "blue", "--token-file", worker);
             assertThat(written.status()).as(written.err()).isZero();
@@ -68,6 +92,9 @@ final class LocalRightsTest {
                             + synodctl + " kv put config/color red --timeout 20s");
             assertThat(agent.status()).as(agent.err()).isEqualTo(77);
             assertThat(folder.resolve("read")).hasContent("blue");
+            Run stranger = Run.of("dev", "--members", member.address(), "--", "sh", "-c",
+                    "unset SYNOD_TOKEN_FILE; " + synodctl + " kv get config/color --timeout 20s");
+            assertThat(stranger.status()).as(stranger.err()).isEqualTo(77);
         }
 
         Path seen = folder.resolve("seen");
@@ -76,6 +103,24 @@ final class LocalRightsTest {
         assertThat(command.status()).as(command.err()).isZero();
         MemberPlan member = Objects.requireNonNull(Plan.read(data.resolve("cluster"))).members().getFirst();
         assertThat(seen).hasContent(member.endpoint() + " " + data.resolve("access/containers/web"));
+    }
+
+    /** Another user can send no secret, or a wrong one. */
+    private static <Q, R> void assertRefusesOtherUsers(String address, MethodDescriptor<Q, R> method,
+            Q request) {
+        Metadata guess = new Metadata();
+        guess.put(Metadata.Key.of("synod-owner-secret", Metadata.ASCII_STRING_MARSHALLER), "a".repeat(43));
+        for (Metadata headers : List.of(new Metadata(), guess)) {
+            ManagedChannel channel = Grpc.newChannelBuilder(address, InsecureChannelCredentials.create())
+                    .intercept(MetadataUtils.newAttachHeadersInterceptor(headers)).build();
+            try {
+                assertThatThrownBy(
+                        () -> ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, request))
+                        .hasMessageContainingAll("PERMISSION_DENIED", "only the user who started");
+            } finally {
+                channel.shutdownNow();
+            }
+        }
     }
 
     private static Run kv(MemberPlan member, Object... arguments) {

@@ -7,6 +7,7 @@ import dev.synod.node.core.HostPort;
 import dev.synod.node.socket.NeededFlushes;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
+import dev.synod.node.tls.OwnerProof;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
 import dev.synod.transport.v1.WatchRosterResponse;
@@ -98,7 +99,9 @@ public final class Link {
                 .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
                 .disableRetry();
         SslContext security = tls.get();
-        return (security == null ? builder.usePlaintext() : builder.sslContext(security)).build();
+        return security == null
+                ? builder.usePlaintext().intercept(OwnerProof.ifKnown()).build()
+                : builder.sslContext(security).build();
     }
 
     private Channel socket() {

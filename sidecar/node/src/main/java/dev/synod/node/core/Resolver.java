@@ -19,4 +19,9 @@ public interface Resolver {
      * @throws UnknownHostException if the host is unknown; the member tries again later
      */
     InetSocketAddress resolve(HostPort address) throws UnknownHostException;
+
+    /** Returns the address on which a member listens, if {@link #resolve} has returned that of a proxy. */
+    default InetSocketAddress behind(InetSocketAddress resolved) {
+        return resolved;
+    }
 }

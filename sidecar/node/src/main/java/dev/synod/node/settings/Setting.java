@@ -133,6 +133,9 @@ public enum Setting {
     INSECURE_PEERS(new Kind.Flag(), "false", """
             disable TLS and authentication for peers and administration, for tests and the local mode; only \
             on loopback addresses"""),
+    OWNER_ONLY(new Kind.Flag(), "false", """
+            with --insecure-peers, let only programs of the same user call the ports for peers and \
+            administration, as the local mode does; the same on every member"""),
     HEARTBEAT(new Kind.Span(10, 10_000), "100ms",
             "time between two heartbeats of the leader; the same on every member"),
     ELECTION_TIMEOUT(new Kind.Span(50, 60_000), "1s", """

@@ -308,6 +308,11 @@ public final class Settings {
         return address;
     }
 
+    /** Whether the ports for peers and administration have no TLS, and are only for this user. */
+    public boolean isOwnerOnly() {
+        return flag(Setting.INSECURE_PEERS) && flag(Setting.OWNER_ONLY);
+    }
+
     /** Whether this process is an agent. */
     public boolean isAgent() {
         return text(Setting.FORM).equals("agent");

@@ -5,6 +5,7 @@ import dev.synod.node.core.Resolver;
 import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
+import dev.synod.node.tls.OwnerProof;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
@@ -43,6 +44,7 @@ public final class Dialer implements AutoCloseable {
     private final Supplier<@Nullable SslContext> tls;
     private final Resolver resolver;
     private final ThreadPoolExecutor lookUps;
+    private volatile boolean isOwnerOnly;
 
     /**
      * Creates a dialer.
@@ -59,6 +61,11 @@ public final class Dialer implements AutoCloseable {
                 new LinkedBlockingQueue<>(LOOK_UPS_MAX),
                 Thread.ofPlatform().name(name + "-names").daemon(true).factory());
         lookUps.allowCoreThreadTimeOut(true);
+    }
+
+    /** Connects without TLS only to members of the same user. Call it before the first connection. */
+    public void onlyToOwner() {
+        isOwnerOnly = true;
     }
 
     /** Looks up an address; returns at once if it is an IP address. Completes on any thread. */
@@ -115,6 +122,9 @@ public final class Dialer implements AutoCloseable {
         SslContext security = tls.get();
         if (security == null) {
             builder.usePlaintext();
+            if (isOwnerOnly) {
+                builder.intercept(OwnerProof.required(resolver::behind));
+            }
         } else {
             builder.sslContext(security);
         }
