@@ -485,7 +485,6 @@ public final class Ports implements AutoCloseable {
     /** Closes all ports, sockets and connections. */
     @Override
     public void close() {
-        owners.forEach(OwnerCheck::close);
         channels.forEach(channel -> channel.close().awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS));
         servers.forEach(Server::shutdownNow);
         for (Server server : servers) {
@@ -495,6 +494,7 @@ public final class Ports implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
         }
+        owners.forEach(OwnerCheck::close);
         if (socket != null) {
             try {
                 Files.deleteIfExists(socket);

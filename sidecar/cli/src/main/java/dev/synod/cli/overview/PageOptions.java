@@ -31,7 +31,8 @@ public final class PageOptions {
         source.read();
         try (PageServer server = new PageServer(source, port)) {
             Output.line(command, server.address().toString());
-            Output.note(command, "Open this address in a browser, and keep it secret. Ctrl-C stops the page.");
+            Output.note(command,
+                    "Open this address in a browser, and keep it secret. Ctrl-C stops the page.");
             new CountDownLatch(1).await();
         } catch (BindException e) {
             throw new CommandException(ExitStatus.CANNOT_CREATE,

@@ -116,13 +116,13 @@ final class WriteVolumes {
     }
 
     private static void backUp(Node member, Path file) throws Exception {
-        List<String> words = new ArrayList<>(List.of("backup", "--admin",
+        List<String> words = new ArrayList<>(List.of("dev.synod.cli.Main", "backup", "--admin",
                 "127.0.0.1:" + member.ports().ofAdmin(), "--file", file.toString()));
         Path key = file.resolveSibling(ReleasedVolumes.KEY);
         if (Files.exists(key)) {
             words.add("--volume-key=" + key);
         }
-        Process backup = java("dev.synod.cli.Main", words.toArray(String[]::new));
+        Process backup = java(words.toArray(String[]::new));
         backup.inputReader(StandardCharsets.UTF_8).lines().forEach(System.err::println);
         if (backup.waitFor() != 0) {
             throw new IllegalStateException("the backup ended with status " + backup.exitValue());

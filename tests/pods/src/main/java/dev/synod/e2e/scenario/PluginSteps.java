@@ -31,7 +31,8 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
                 IFS=:/ read -r _ _ _ host port secret <&3 || exit 1
                 for _ in 1 2; do
                     exec 4<>"/dev/tcp/$host/$port"
-                    printf 'GET /%%s/overview.json HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' "${secret%%/}" >&4
+                    printf 'GET /%%s/overview.json HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' \\
+                        "${secret%%/}" >&4
                     cat <&4
                 done""".formatted(command("ui"));
     }
