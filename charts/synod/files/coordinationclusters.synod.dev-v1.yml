@@ -326,7 +326,8 @@ spec:
                   encryptionKeySecret:
                     description: "Name of a Secret whose entry \"key\" contains the\
                       \ key that encrypts the backups: 32 bytes in Base64, as printed\
-                      \ by openssl rand -base64 32. If not set, backups are not encrypted."
+                      \ by openssl rand -base64 32. If not set, the key of the volumes\
+                      \ is used, if they have one."
                     maxLength: 253
                     minLength: 1
                     type: "string"

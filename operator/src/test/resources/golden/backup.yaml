@@ -206,6 +206,7 @@
           - "--name=orders"
           - "--report=/dev/termination-log"
           - "--store=/backups"
+          - "--key=/etc/synod/volume-key/key"
           command:
           - "/usr/bin/synod-backup"
           env:
