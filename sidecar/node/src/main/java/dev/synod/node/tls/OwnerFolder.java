@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class OwnerFolder {
     /** The folder of this user. It does not depend on variables, which differ between terminals. */
     static final OwnerFolder USUAL = new OwnerFolder(
-            Stream.of("/tmp", System.getProperty("java.io.tmpdir"), System.getProperty("user.home"))
+            Stream.of("/tmp", System.getProperty("java.io.tmpdir", ""), System.getProperty("user.home", ""))
                     .map(parent -> Path.of(parent, ".synod-"
                             + System.getProperty("user.name", "").replaceAll("[^A-Za-z0-9._-]", "_")))
                     .filter(Path::isAbsolute).distinct().toList());
