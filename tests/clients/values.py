@@ -58,7 +58,7 @@ class Case:
 
     async def follow(self, lines: list[str]) -> None:
         for line in lines:
-            command, _, expected = line.partition(" => ")
+            command, _, expected = line.replace("{own}", self._namespace).partition(" => ")
             if command.startswith("until "):
                 await until(line, partial(self._has, command.removeprefix("until "), expected))
             else:
