@@ -309,9 +309,14 @@ type WhoAmIResponse struct {
 	// What happens to a request on ZooKeeper's port that `path_rights` do not allow.
 	PathMode AccessMode `protobuf:"varint,6,opt,name=path_mode,json=pathMode,proto3,enum=synod.coordination.v1.AccessMode" json:"path_mode,omitempty"`
 	// The rights on ZooKeeper's port. Each prefix is the path of a node, and includes the nodes below it.
-	PathRights    []*Right `protobuf:"bytes,7,rep,name=path_rights,json=pathRights,proto3" json:"path_rights,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	PathRights []*Right `protobuf:"bytes,7,rep,name=path_rights,json=pathRights,proto3" json:"path_rights,omitempty"`
+	// The client is a team without its own Synod namespace. Beside `rights`, it may use all names except those of
+	// separate teams. Calls for those, and calls for all names, are refused in every mode unless `rights` allow them.
+	AllButTeams bool `protobuf:"varint,8,opt,name=all_but_teams,json=allButTeams,proto3" json:"all_but_teams,omitempty"`
+	// The same for the nodes on ZooKeeper's port.
+	AllPathsButTeams bool `protobuf:"varint,9,opt,name=all_paths_but_teams,json=allPathsButTeams,proto3" json:"all_paths_but_teams,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *WhoAmIResponse) Reset() {
@@ -391,6 +396,20 @@ func (x *WhoAmIResponse) GetPathRights() []*Right {
 		return x.PathRights
 	}
 	return nil
+}
+
+func (x *WhoAmIResponse) GetAllButTeams() bool {
+	if x != nil {
+		return x.AllButTeams
+	}
+	return false
+}
+
+func (x *WhoAmIResponse) GetAllPathsButTeams() bool {
+	if x != nil {
+		return x.AllPathsButTeams
+	}
+	return false
 }
 
 // A request to check a right.
@@ -520,7 +539,7 @@ const file_synod_coordination_v1_access_service_proto_rawDesc = "" +
 	"\x05Right\x12/\n" +
 	"\x04verb\x18\x01 \x01(\x0e2\x1b.synod.coordination.v1.VerbR\x04verb\x12\x1a\n" +
 	"\bprefixes\x18\x02 \x03(\tR\bprefixes\"\x0f\n" +
-	"\rWhoAmIRequest\"\xf0\x02\n" +
+	"\rWhoAmIRequest\"\xc3\x03\n" +
 	"\x0eWhoAmIResponse\x12\x16\n" +
 	"\x06client\x18\x01 \x01(\tR\x06client\x126\n" +
 	"\x05proof\x18\x02 \x01(\x0e2 .synod.coordination.v1.NameProofR\x05proof\x12\"\n" +
@@ -529,7 +548,9 @@ const file_synod_coordination_v1_access_service_proto_rawDesc = "" +
 	"\x04mode\x18\x05 \x01(\x0e2!.synod.coordination.v1.AccessModeR\x04mode\x12>\n" +
 	"\tpath_mode\x18\x06 \x01(\x0e2!.synod.coordination.v1.AccessModeR\bpathMode\x12=\n" +
 	"\vpath_rights\x18\a \x03(\v2\x1c.synod.coordination.v1.RightR\n" +
-	"pathRights\"w\n" +
+	"pathRights\x12\"\n" +
+	"\rall_but_teams\x18\b \x01(\bR\vallButTeams\x12-\n" +
+	"\x13all_paths_but_teams\x18\t \x01(\bR\x10allPathsButTeams\"w\n" +
 	"\x12CheckAccessRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12/\n" +
 	"\x04verb\x18\x02 \x01(\x0e2\x1b.synod.coordination.v1.VerbR\x04verb\x12\x12\n" +
