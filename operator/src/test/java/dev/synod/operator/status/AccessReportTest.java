@@ -41,7 +41,8 @@ final class AccessReportTest {
 
     @Test
     void anyRuleClosesBothPortsOfCurrentMembers() {
-        assertThat(report("RULES", "zookeeper: 2181", "0.10.0", true).reason()).isEqualTo("ZooKeeperPortOpen");
+        assertThat(report("RULES", "zookeeper: 2181", "0.10.0", true).reason())
+                .isEqualTo("ZooKeeperPortOpen");
         assertThat(report("RULES", "zookeeper: 2181", "0.11.0", true).reason()).isEqualTo("Enforced");
         assertThat(report("zookeeper: {}", "zookeeper: 2181", "0.11.0", true).reason()).isEqualTo("Enforced");
     }

@@ -195,7 +195,8 @@ final class SeparateTeamsTest {
             }
             assertThat(call(stranger, "SessionService/CloseSession",
                     "{'force':true,'sessionId':%s}".formatted(session.getSessionNumber()))).startsWith("403");
-            assertThat(call(stranger, "ValueService/GetValue", "{'key':'@billing/secret'}")).startsWith("403");
+            assertThat(call(stranger, "ValueService/GetValue", "{'key':'@billing/secret'}"))
+                    .startsWith("403");
             assertThat(call(stranger, "JobService/PruneJobs", "{'allNamespaces':true}")).startsWith("403");
             assertThat(hold(stranger, "billing", "other").toString()).contains("may not hold billing/other");
             assertThat(call(stranger, "OverviewService/GetOverview", "{}")).startsWith("200")
@@ -229,7 +230,8 @@ final class SeparateTeamsTest {
                 ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor()
                         .getInputType();
         Message.Builder request = DynamicMessage.newBuilder(type);
-        Map.<String, Object>of("namespace", "billing", "name", "secret", "key", "secret", "session_id", session)
+        Map.<String, Object>of("namespace", "billing", "name", "secret", "key", "secret",
+                "session_id", session)
                 .forEach((name, value) -> {
                     if (type.findFieldByName(name) != null) {
                         request.setField(type.findFieldByName(name), value);
@@ -269,7 +271,8 @@ final class SeparateTeamsTest {
 
         allow(TEAMS + "moving moving moving\n");
 
-        await().atMost(Cluster.PATIENCE).until(() -> ask(moving, "GET", "/v1/values/moved", "").startsWith("403"));
+        await().atMost(Cluster.PATIENCE)
+                .until(() -> ask(moving, "GET", "/v1/values/moved", "").startsWith("403"));
         assertThat(ask(moving, "PUT", "/v1/values/moved?namespace=moving", "")).startsWith("200");
         assertThat(ask(old, "GET", "/v1/values/moved?namespace=moving", "")).startsWith("403");
     }
@@ -302,7 +305,8 @@ final class SeparateTeamsTest {
         assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/teams");
         assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/legacy");
         ZooKeeper separate = connect(shipping, "");
-        assertThatThrownBy(() -> separate.getData("/legacy", false, null)).isInstanceOf(NoAuthException.class);
+        assertThatThrownBy(() -> separate.getData("/legacy", false, null))
+                .isInstanceOf(NoAuthException.class);
         for (ZooKeeper stranger : List.of(separate, neighbour)) {
             assertThat(List.<ThrowingCallable>of(() -> stranger.exists("/teams/billing/secret", false),
                     () -> stranger.delete("/teams/billing/secret", -1),

@@ -17,7 +17,7 @@ final class Replies {
     private final Ledger ledger;
     private final Sessions sessions;
     private final TreeMap<Long, TreeMap<Long, Bytes>> bySession = new TreeMap<>();
-    /** The memory of the replies by {@linkplain Session#team team}. It is not part of the replicated state. */
+    /** The memory of the replies by {@linkplain Session#team team}. It is not replicated. */
     private final Map<String, Long> byTeam = new HashMap<>();
 
     Replies(Ledger ledger, Sessions sessions) {

@@ -152,6 +152,7 @@ public final class Access {
         return """
                 the client %s may not %s %s: %s. %sTo change its rights, edit the file given by \
                 --access-file, or, on Kubernetes, spec.access of the CoordinationCluster"""
-                .formatted(caller.shownName(), verb.word(), names, rights.alternatives(verb), rights.advice());
+                .formatted(caller.shownName(), verb.word(), names, rights.alternatives(verb),
+                        rights.advice());
     }
 }

@@ -14,8 +14,8 @@ public final class PathRights {
     static final String ROOT = "/";
 
     /** Everything is allowed. */
-    static final PathRights ALL =
-            new PathRights(Mode.OPEN, Map.of(Verb.READ, List.of(ROOT), Verb.WRITE, List.of(ROOT)), Border.NONE);
+    static final PathRights ALL = new PathRights(Mode.OPEN,
+            Map.of(Verb.READ, List.of(ROOT), Verb.WRITE, List.of(ROOT)), Border.NONE);
 
     private final Mode mode;
     private final List<String> read;

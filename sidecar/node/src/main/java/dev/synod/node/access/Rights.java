@@ -193,7 +193,8 @@ public final class Rights {
                 .formatted(ownNamespace);
         return Arrays.stream(prefixes).flatMap(Arrays::stream)
                 .filter(prefix -> prefix.contains("/") && !prefix.startsWith(ownNamespace + '/')).findFirst()
-                .map(shared -> own + "Write a shared name with its namespace, as in @%sNAME. ".formatted(shared))
+                .map(shared -> own + "Write a shared name with its namespace, as in @%sNAME. "
+                        .formatted(shared))
                 .orElse(own);
     }
 

@@ -260,7 +260,7 @@ final class Rules {
         return own == null ? ofOthers : own;
     }
 
-    /** The rights of a separate team: its Synod namespace, its nodes, and what rules add. No mode adds more. */
+    /** The rights of a separate team in every mode: its Synod namespace, its nodes, and what rules add. */
     Rights ofSeparate(Caller agent, String namespace) {
         List<Object> clients = List.of(agent.key(), EVERYONE);
         Map<Verb, List<String>> names = joined(lines.names, clients);
@@ -275,7 +275,7 @@ final class Rules {
                 namespace);
     }
 
-    /** The rights of a team that is not separate. Only a rule gives it one of the {@code closed} namespaces. */
+    /** The rights of a team that is not separate. Only a rule gives it a {@code closed} namespace. */
     Rights ofNeighbour(Caller agent, Set<String> closed) {
         List<Object> clients = List.of(agent.key(), EVERYONE);
         var paths = new PathRights(lines.modeOfPaths(), joined(lines.paths, clients),

@@ -13,7 +13,8 @@ final class DefaultNamespaceTest {
 
     @Test
     void aMissingAndAnEmptyNamespaceAreReplaced() throws Exception {
-        assertThat(GetValueRequest.parseFrom(complete.apply(new byte[0])).getNamespace()).isEqualTo("billing");
+        assertThat(GetValueRequest.parseFrom(complete.apply(new byte[0])).getNamespace())
+                .isEqualTo("billing");
         assertThat(GetValueRequest.parseFrom(complete.apply(new byte[] {TAG, 0})).getNamespace())
                 .isEqualTo("billing");
     }

@@ -124,8 +124,10 @@ final class PathCheck {
             default -> null;
         };
         PathRights rights = rights();
-        return needed == null || rights.allowAll(needed)
-                || !refuses(rights.enforced().allowAll(needed) ? rights : rights.enforced(), word, Paths.ROOT);
+        if (needed == null || rights.allowAll(needed)) {
+            return true;
+        }
+        return !refuses(rights.enforced().allowAll(needed) ? rights : rights.enforced(), word, Paths.ROOT);
     }
 
     /** Whether the client may see the address and the session of a connection of {@code other}. */
