@@ -63,43 +63,44 @@
 
         <!-- Dependencies. All versions of the build are set here and nowhere else. -->
         <!-- Nullness annotations that NullAway reads; nothing of it is needed at run time. -->
-        <version.jspecify>1.0.0</version.jspecify>
+        <version.jspecify>1.0.1</version.jspecify>
         <!-- Test engine. -->
         <version.junit>6.1.3</version.junit>
         <!-- Assertions whose failure messages show both sides. -->
         <version.assertj>3.27.7</version.assertj>
         <!-- Waits for a condition instead of for a time. -->
-        <version.awaitility>4.3.0</version.awaitility>
+        <version.awaitility>4.4.0</version.awaitility>
         <!-- Checks the dependencies between packages in tests. -->
-        <version.archunit>1.5.0</version.archunit>
+        <version.archunit>1.5.1</version.archunit>
         <!-- The logging API of the sidecar and its libraries. ArchUnit gets the backend that discards all lines. -->
-        <version.slf4j>2.0.17</version.slf4j>
+        <version.slf4j>2.0.20</version.slf4j>
         <!-- gRPC depends on two variants of Guava; this selects one. -->
-        <version.guava>33.6.0-android</version.guava>
+        <version.guava>33.8.0-android</version.guava>
         <!-- Metrics in the form that Prometheus reads. -->
-        <version.micrometer>1.17.2</version.micrometer>
+        <version.micrometer>1.18.0</version.micrometer>
         <!-- The Prometheus client that this version of Micrometer is built for. -->
-        <version.prometheus>1.7.0</version.prometheus>
+        <version.prometheus>1.10.0</version.prometheus>
         <!-- RPC on HTTP/2 and Netty: client and server of every API, transport between members. -->
         <version.grpc>1.85.1</version.grpc>
         <!-- Its code generator: the newest one published; code of an older generator runs on a newer library. -->
-        <version.grpc.generator>1.83.0</version.grpc.generator>
+        <version.grpc.generator>1.85.1</version.grpc.generator>
         <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
-        <version.protobuf>4.34.0</version.protobuf>
+        <version.protobuf>4.36.2</version.protobuf>
         <!-- Its code generator. Generated code refuses an older library, and the BOMs of applications choose the library:
              this is the version in that of Micronaut 4. -->
         <version.protobuf.generator>3.25.8</version.protobuf.generator>
-        <!-- Unix sockets for gRPC; the same version that grpc-netty brings, so that there is one Netty. -->
-        <version.netty>4.2.17.Final</version.netty>
+        <!-- Sockets, HTTP and TLS; its BOM also chooses netty-tcnative, and replaces the older Netty of grpc-netty. -->
+        <version.netty>4.2.21.Final</version.netty>
         <!-- Annotations that gRPC, Guava and Gson bring in three versions; nothing of it is needed at run time. -->
-        <version.errorprone.annotations>2.52.0</version.errorprone.annotations>
+        <version.errorprone.annotations>2.53.0</version.errorprone.annotations>
 
         <!-- Commands, options, help and completion of synodctl; one jar without dependencies. -->
         <version.picocli>4.7.7</version.picocli>
-        <!-- Reads YAML with line numbers and writes it; YAML 1.2, builds no objects but plain ones. -->
+        <!-- Reads YAML with line numbers and writes it; YAML 1.2, builds no objects but plain ones.
+             The operator gets it too, so this is the major version that fabric8 is built for. -->
         <version.snakeyaml>2.10</version.snakeyaml>
         <!-- Writes JSON; gRPC brings it anyway. -->
-        <version.gson>2.14.0</version.gson>
+        <version.gson>2.15.0</version.gson>
 
         <!-- S3 and the identities of pods, only for synod-backup. -->
         <version.awssdk>2.59.7</version.awssdk>
@@ -109,15 +110,13 @@
         <version.fabric8>7.5.2</version.fabric8>
         <!-- Watches, queues and retries of the operator; the newest that fits that release. -->
         <version.josdk>5.2.3</version.josdk>
-        <!-- JSON and YAML of Kubernetes' types; what fabric8 brings. -->
-        <version.jackson>2.20.0</version.jackson>
-        <!-- Jackson's annotations have versions with two numbers. -->
-        <version.jackson.annotations>2.20</version.jackson.annotations>
+        <!-- JSON and YAML of Kubernetes' types; newer than what fabric8 brings, which has known vulnerabilities. -->
+        <version.jackson>2.23.0</version.jackson>
         <!-- Evaluates the rules of the CRD in its tests, as the API server does; the newest that runs on our protobuf. -->
-        <version.cel>0.13.1</version.cel>
+        <version.cel>0.15.0</version.cel>
 
         <!-- Makes X.509 certificates, which the JDK can only read; the operator's authority. -->
-        <version.bouncycastle>1.84</version.bouncycastle>
+        <version.bouncycastle>1.87</version.bouncycastle>
 
         <!-- Locks for scheduled jobs, which clients/shedlock provides. -->
         <version.shedlock>7.9.0</version.shedlock>
@@ -365,19 +364,11 @@
                 <version>${version.josdk}</version>
             </dependency>
             <dependency>
-                <groupId>com.fasterxml.jackson.core</groupId>
-                <artifactId>jackson-databind</artifactId>
+                <groupId>com.fasterxml.jackson</groupId>
+                <artifactId>jackson-bom</artifactId>
                 <version>${version.jackson}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.fasterxml.jackson.core</groupId>
-                <artifactId>jackson-annotations</artifactId>
-                <version>${version.jackson.annotations}</version>
-            </dependency>
-            <dependency>
-                <groupId>com.fasterxml.jackson.dataformat</groupId>
-                <artifactId>jackson-dataformat-yaml</artifactId>
-                <version>${version.jackson}</version>
+                <type>pom</type>
+                <scope>import</scope>
             </dependency>
             <dependency>
                 <groupId>org.bouncycastle</groupId>
