@@ -31,6 +31,7 @@ import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerCheck;
 import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
+import dev.synod.node.transport.Dialer;
 import dev.synod.node.transport.PeerLinks;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -78,7 +79,7 @@ import org.jspecify.annotations.Nullable;
 public final class Ports implements AutoCloseable {
     private static final int PEER_MESSAGE_BYTES_MAX = 4 << 20;
     private static final int HANDSHAKE_SECONDS = 5;
-    private static final int KEEP_ALIVE_SECONDS = 5;
+    private static final int PING_INTERVAL_SECONDS_MIN = 4;
     /**
      * An application may cancel a thousand calls a second; a faster flood of resets closes the connection.
      */
@@ -268,8 +269,8 @@ public final class Ports implements AutoCloseable {
      * for the guaranteed time.
      */
     private static NettyServerBuilder keepAlive(NettyServerBuilder server) {
-        return server.keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+        return server.keepAliveTime(Dialer.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(Dialer.KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -442,7 +443,7 @@ public final class Ports implements AutoCloseable {
                 .channelFactory(clients.countedBy(type)).directExecutor()
                 .withChildOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
-                .permitKeepAliveTime(KEEP_ALIVE_SECONDS - 1, TimeUnit.SECONDS)
+                .permitKeepAliveTime(PING_INTERVAL_SECONDS_MIN, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
                 .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);

@@ -31,12 +31,14 @@ import org.jspecify.annotations.Nullable;
  * seconds.
  */
 public final class Dialer implements AutoCloseable {
+    /** A silent connection between members gets a ping after this time. gRPC allows no shorter one. */
+    public static final int KEEP_ALIVE_SECONDS = 10;
+    /** A starved peer answers seconds late, and would need longer than a TTL for a new connection. */
+    public static final int KEEP_ALIVE_ANSWER_SECONDS = 5;
+
     static final int MESSAGE_BYTES_MAX = 4 << 20;
 
     private static final int CONNECT_MILLIS = 2_000;
-    private static final int KEEP_ALIVE_SECONDS = 5;
-    /** A starved peer answers seconds late, and would need longer than a TTL for a new connection. */
-    private static final int KEEP_ALIVE_ANSWER_SECONDS = 5;
     private static final int LOOK_UPS_MAX = 256;
     private static final int THREADS_MAX = 6;
 
