@@ -37,7 +37,11 @@ final class Workloads {
 
     /** The end of the name of a ReplicaSet. Kubernetes writes the ten digits of a hash with these letters. */
     private static final Pattern TEMPLATE_HASH = Pattern.compile("-[4-9bcdf]{5,10}-$");
+    /** What the API server appends to the {@code generateName} of a pod. */
+    private static final Pattern RANDOM_END = Pattern.compile("(?<=-)[24-9bcdfghj-np-tv-xz]{5}$");
+    private static final Pattern ORDINAL = Pattern.compile("(?<=-)[0-9]+$");
     private static final String REVISION = "controller-revision-hash";
+    private static final String NAME_IN_STATEFUL_SET = "statefulset.kubernetes.io/pod-name";
 
     private final Map<Workload, Orphans> orphans = new HashMap<>();
 
@@ -58,7 +62,7 @@ final class Workloads {
         /** Null for other pods. An orphan has lost its owner, but has kept the name that it got from it. */
         static @Nullable Place of(Pod pod) {
             ObjectMeta meta = pod.getMetadata();
-            String generated = Objects.requireNonNullElse(meta.getGenerateName(), "");
+            String generated = generateName(meta);
             Matcher hash = TEMPLATE_HASH.matcher(generated);
             boolean hasRevision = meta.getLabels().containsKey(REVISION);
             if (generated.isEmpty() || !hasRevision && !hash.find() || PodLife.hasEnded(pod)) {
@@ -69,6 +73,17 @@ final class Workloads {
                     meta.getOwnerReferences().stream()
                             .noneMatch(it -> Boolean.TRUE.equals(it.getController())),
                     takesOver(pod));
+        }
+
+        /** Velero restores pods without this field, so it is then derived from the name. Empty for none. */
+        private static String generateName(ObjectMeta meta) {
+            if (meta.getGenerateName() != null) {
+                return meta.getGenerateName();
+            }
+            String name = Objects.requireNonNullElse(meta.getName(), "");
+            boolean hasOrdinal = name.equals(meta.getLabels().get(NAME_IN_STATEFUL_SET));
+            Matcher end = (hasOrdinal ? ORDINAL : RANDOM_END).matcher(name);
+            return end.find() ? name.substring(0, end.start()) : "";
         }
 
         private static @Nullable Instant takesOver(Pod pod) {

@@ -62,6 +62,23 @@ final class WorkloadsTest {
                 .isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            web-5d9c7b6f84-x2k9q  |                             | web-*-
+            web-x2k9q             | controller-revision-hash: a | web-
+            db-2 | controller-revision-hash: a, statefulset.kubernetes.io/pod-name: db-2 | db-
+            db-3 | controller-revision-hash: a, statefulset.kubernetes.io/pod-name: db-2 |
+            web-5d9c7b6f84-debug  |                             |
+            report-29453760-x2k9q |                             |
+            web-x2k9q             |                             |
+            """)
+    void aRestoredPodWithoutGenerateNameIsRecognisedByItsName(String name, @Nullable String labels,
+            @Nullable String prefix) {
+        Place place = place("name: %s, labels: {%s}".formatted(name, labels == null ? "" : labels), "");
+
+        assertThat(place == null ? null : place.prefix()).isEqualTo(prefix);
+    }
+
     @Test
     void anOrphanHandsOverToAReadyPodAndTakesWorkAgainOnlyWhenNoneRemains() {
         workloads.add(WEB, ORPHAN, START);
