@@ -16,7 +16,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,6 @@ final class Connections {
 
     private final String clients;
     private final int max;
-    private final Consumer<Channel> prepare;
     private final Set<Channel> open = new LinkedHashSet<>();
     private long refused;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
@@ -50,12 +48,6 @@ final class Connections {
      * @param clients name of the clients in messages
      */
     Connections(String clients, int max) {
-        this(clients, max, connection -> {});
-    }
-
-    /** @param prepare receives each new connection before it is registered */
-    Connections(String clients, int max, Consumer<Channel> prepare) {
-        this.prepare = prepare;
         this.clients = clients;
         this.max = max;
     }
@@ -80,7 +72,6 @@ final class Connections {
             }
             open.add(connection);
             connection.closeFuture().addListener(closed -> open.remove(connection));
-            prepare.accept(connection);
             server.fireChannelRead(connection);
             server.executor().execute(() -> CertificateEnd.of(connection));
         }

@@ -25,7 +25,6 @@ import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.FairReads;
-import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerCheck;
@@ -132,8 +131,7 @@ public final class Ports implements AutoCloseable {
         int busy = CallLimits.DEFAULT.connectionsMax();
         this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
         // Some agents have a second connection for tunnels. Members must get in even then.
-        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy),
-                Shortcut::prepare);
+        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy));
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));
     }

@@ -36,10 +36,6 @@ final class FrameQueue {
         return frame;
     }
 
-    int size() {
-        return frames.size();
-    }
-
     long bytes() {
         return bytes;
     }
