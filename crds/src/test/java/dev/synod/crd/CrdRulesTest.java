@@ -32,7 +32,7 @@ final class CrdRulesTest {
 
     /** CEL with those functions of Kubernetes that the rules use. */
     private static final Cel CEL =
-            CelFactory.standardCelBuilder().setStandardMacros(CelStandardMacro.STANDARD_MACROS)
+            CelFactory.plannerCelBuilder().setStandardMacros(CelStandardMacro.STANDARD_MACROS)
                     .addCompilerLibraries(CelExtensions.strings())
                     .addRuntimeLibraries(CelExtensions.strings())
                     .addVar("self", SimpleType.DYN).addVar("oldSelf", SimpleType.DYN)
