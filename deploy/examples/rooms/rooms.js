@@ -72,6 +72,7 @@ export function serveRooms(shard, store) {
     /** Resolves when all documents are stored and unloaded. A refused token fails the block, so the group shows it. */
     ended: aborted(stop, server).then(async () => {
       await server.destroy();
+      await server["crossws"].close(); // destroy() leaves the timer of this private field running
       refused.signal.throwIfAborted();
     }),
   };

@@ -1,6 +1,6 @@
 // Two ways to keep the documents in PostgreSQL, so that a previous owner cannot overwrite newer edits.
 import pg from "pg";
-import { mergeUpdates } from "yjs";
+import { applyUpdate, Doc, encodeStateAsUpdate } from "yjs";
 
 /**
  * @typedef {object} Store
@@ -9,7 +9,9 @@ import { mergeUpdates } from "yjs";
  */
 
 // Without these limits, one silent connection would stop its room for good, as after a failover of the database.
-const limits = { connectionTimeoutMillis: 5000, query_timeout: 5000 };
+// query_timeout only closes the socket, and a statement that waits for a lock would keep its connection on the server.
+// So the server ends it first. Behind PgBouncer, set statement_timeout on the role instead (docs/use/rooms.md).
+const limits = { connectionTimeoutMillis: 5000, query_timeout: 5000, statement_timeout: 4000 };
 export const db = new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 4, ...limits });
 db.on("error", (error) => console.error(`A connection to the database has ended: ${error}`));
 
@@ -49,6 +51,16 @@ export function fencedStore(token) {
 }
 
 /**
+ * Only a document discards deleted content. The result of mergeUpdates would keep it, and grow without end.
+ * @param {Uint8Array[]} states
+ */
+function merge(...states) {
+  const document = new Doc();
+  for (const state of states) applyUpdate(document, state);
+  return encodeStateAsUpdate(document);
+}
+
+/**
  * Adds the edits of any owner to the stored document. Yjs can merge them in any order, so this needs no token.
  * @type {Store}
  */
@@ -60,7 +72,7 @@ export const mergingStore = {
       const { rowCount } = await db.query(
         `INSERT INTO rooms VALUES ($1, $2)
          ON CONFLICT (name) DO UPDATE SET state = $2 WHERE rooms.state IS NOT DISTINCT FROM $3`,
-        [name, stored ? mergeUpdates([stored, state]) : state, stored],
+        [name, stored ? merge(stored, state) : state, stored],
       );
       if (rowCount) return;
     }
