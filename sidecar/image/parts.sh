@@ -195,6 +195,8 @@ stage_runtime() {
     # Without this locale, the JVM would treat arguments and file names as ASCII.
     find /usr/lib/locale/C.utf8 -type f | while read -r file; do stage_file "$layers" "$file" "$file"; done
     stage_package "$layers" ca-certificates
+    # Without the name of their distribution, scanners find no vulnerability in these packages.
+    grep -E '^(ID|VERSION_ID|VERSION_CODENAME)=' /etc/os-release >"$layers/base/etc/os-release"
 }
 
 source_commit() { git -C "$tree" rev-parse HEAD 2>/dev/null || echo "${SYNOD_COMMIT:-unknown}"; }
