@@ -36,6 +36,7 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+          check-latest: true # the images contain its runtime
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -61,9 +62,28 @@ jobs:
           path: ${{ runner.temp }}/release
           include-hidden-files: true
 
+  scan:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: build-*
+          path: ${{ runner.temp }}/builds
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: tests/pods/cluster build grype
+      - run: deploy/check-scan
+      - run: deploy/scan "$RUNNER_TEMP"/builds/*
+
   # Repeating only this job publishes the same bytes. A new build would not.
   publish:
-    needs: [test, full, build]
+    needs: [test, full, build, scan]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     environment: release

@@ -29,6 +29,7 @@ programs=(
     "crane||||crane=0.21.6" # these three are for deploy/check
     "cosign||||cosign=3.0.4"
     "actionlint||||actionlint=1.7.12"
+    "grype||||grype=0.110.0" # for deploy/scan
 )
 
 # A program that is built from its module has no version unless the linker sets it. Clients read the version.
@@ -61,7 +62,7 @@ wanted_programs() {
             echo etcd kube-apiserver kubectl kube-controller-manager kube-scheduler kubelet kube-proxy coredns \
                 provisioner pause
             ;;
-        *) printf '%s\n' "${programs[@]%%|*}" | grep -vxE 'rclone|policies|crane|cosign|actionlint' ;;
+        *) printf '%s\n' "${programs[@]%%|*}" | grep -vxE 'rclone|policies|crane|cosign|actionlint|grype' ;;
     esac
 }
 
@@ -194,7 +195,7 @@ build_missing() {
     for name in "${missing[@]}"; do
         [[ $name != rclone || -x $(stored rclone) ]] ||
             fail "rclone needs micromamba; or install rclone 1.65 or later, and set SYNOD_RCLONE to its path"
-        [[ $name != @(crane|cosign|actionlint) || -x $(stored "$name") ]] ||
+        [[ $name != @(crane|cosign|actionlint|grype) || -x $(stored "$name") ]] ||
             fail "$name needs micromamba; or install it on the PATH"
         [[ -x $(stored "$name") ]] || unbuilt+=("$name")
     done
