@@ -33,9 +33,7 @@ type ExchangeCallsRequest struct {
 	// The encoded request.
 	Request []byte `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
 	// How long the call may take, like the deadline of a gRPC call. Not set: no limit.
-	Timeout *durationpb.Duration `protobuf:"bytes,4,opt,name=timeout,proto3" json:"timeout,omitempty"`
-	// Only for agents: the number of the application for which the agent makes the call.
-	Application   int64 `protobuf:"varint,5,opt,name=application,proto3" json:"application,omitempty"`
+	Timeout       *durationpb.Duration `protobuf:"bytes,4,opt,name=timeout,proto3" json:"timeout,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -96,13 +94,6 @@ func (x *ExchangeCallsRequest) GetTimeout() *durationpb.Duration {
 		return x.Timeout
 	}
 	return nil
-}
-
-func (x *ExchangeCallsRequest) GetApplication() int64 {
-	if x != nil {
-		return x.Application
-	}
-	return 0
 }
 
 // The end of a call.
@@ -205,13 +196,12 @@ var File_synod_coordination_v1_call_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_call_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/call_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\"\xb8\x01\n" +
+	"(synod/coordination/v1/call_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\"\xa9\x01\n" +
 	"\x14ExchangeCallsRequest\x12\x17\n" +
 	"\acall_id\x18\x01 \x01(\x04R\x06callId\x12\x16\n" +
 	"\x06method\x18\x02 \x01(\tR\x06method\x12\x18\n" +
 	"\arequest\x18\x03 \x01(\fR\arequest\x123\n" +
-	"\atimeout\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\atimeout\x12 \n" +
-	"\vapplication\x18\x05 \x01(\x03R\vapplication\"p\n" +
+	"\atimeout\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\atimeoutJ\x04\b\x05\x10\x06R\vapplication\"p\n" +
 	"\x15ExchangeCallsResponse\x12\x17\n" +
 	"\acall_id\x18\x01 \x01(\x04R\x06callId\x12\x1c\n" +
 	"\bresponse\x18\x02 \x01(\fH\x00R\bresponse\x12\x16\n" +

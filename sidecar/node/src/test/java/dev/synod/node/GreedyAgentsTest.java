@@ -5,15 +5,21 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.CallServiceGrpc;
-import dev.synod.coordination.v1.ExchangeCallsRequest;
 import dev.synod.coordination.v1.ExchangeCallsResponse;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.rpc.CallLimits;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -27,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients on the port for agents that do not read their streams of calls. */
+/** Clients on the port for agents that do not read their responses. */
 @Tag("whole")
 @Timeout(120)
 final class GreedyAgentsTest {
@@ -49,16 +55,20 @@ final class GreedyAgentsTest {
         member.close();
     }
 
-    /** Sends these calls in a stream of a new connection, and reads no response. */
-    private void sendUnread(int calls, String method, ByteString request) {
+    private ManagedChannel connect() {
         channels.add(NettyChannelBuilder.forAddress("127.0.0.1", member.ports().ofPeers())
                 .flowControlWindow(WINDOW_BYTES).usePlaintext().build());
-        var requests = CallServiceGrpc.newStub(channels.getLast())
-                .exchangeCalls(new Received<ExchangeCallsResponse>(false));
-        for (int i = 0; i < calls; i++) {
-            requests.onNext(ExchangeCallsRequest.newBuilder().setCallId(i).setMethod(method)
-                    .setRequest(request).build());
-        }
+        return channels.getLast();
+    }
+
+    /** An agent of release 0.10.0 then makes each call separately. */
+    @Test
+    void aStreamOfCallsIsRefused() {
+        var responses = new Received<ExchangeCallsResponse>();
+
+        CallServiceGrpc.newStub(connect()).exchangeCalls(responses);
+
+        assertThat(Status.fromThrowable(responses.error()).getCode()).isEqualTo(Status.Code.UNIMPLEMENTED);
     }
 
     @Test
@@ -68,7 +78,13 @@ final class GreedyAgentsTest {
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());
         GetValueRequest get = GetValueRequest.newBuilder().setKey("large").build();
         for (int i = 0; i < 12; i++) {
-            sendUnread(8, "ValueService/GetValue", get.toByteString());
+            ManagedChannel greedy = connect();
+            for (int call = 0; call < 8; call++) {
+                var unread = greedy.newCall(ValueServiceGrpc.getGetValueMethod(), CallOptions.DEFAULT);
+                unread.start(new ClientCall.Listener<>() {}, new Metadata());
+                unread.sendMessage(get);
+                unread.halfClose();
+            }
         }
         await().atMost(Cluster.PATIENCE).until(() -> member.api().unsentBytes() > 9 * LARGE);
 
@@ -81,7 +97,12 @@ final class GreedyAgentsTest {
     void streamsEndIfTheirUnreadRequestsExceedTheLimit() {
         int streams = 3 * CallLimits.DEFAULT.requestBytesMax() / LARGE;
         for (int i = 0; i < streams; i++) {
-            sendUnread(2_000, "m".repeat(500), ByteString.EMPTY);
+            var requests = HoldServiceGrpc.newStub(connect()).hold(new Received<HoldResponse>(false));
+            requests.onNext(HoldRequest.newBuilder().setOpen(HoldRequest.Open.getDefaultInstance()).build());
+            for (int id = 1; id <= 3_000; id++) { // their errors are enough to stop the stream
+                requests.onNext(HoldRequest.newBuilder()
+                        .setHold(HoldRequest.Hold.newBuilder().setId(id).setLock("!".repeat(500))).build());
+            }
         }
 
         try (HttpClient http = HttpClient.newHttpClient()) {

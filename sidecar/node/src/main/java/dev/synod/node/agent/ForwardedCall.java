@@ -16,7 +16,6 @@ import io.grpc.ServerCall;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,25 +74,12 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     // From the core.
 
     MemberRequest<byte[]> forward(Link link, long requestNumber) {
-        byte[] whole = Objects.requireNonNull(request);
-        Consumer<byte[]> answers = answer -> driver.happened(
-                new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer)));
-        boolean isShort =
-                whole.length <= SharedCalls.REQUEST_BYTES_MAX && SharedCalls.METHODS.contains(method.name());
-        SharedCalls shared = link.shared();
-        MemberRequest<byte[]> sending;
-        if (isShort && shared.isReady()) {
-            sending = new MemberRequest<>(driver, requestNumber, link,
-                    shared.newCall(method.name(), application.name(), deadline), answers);
-            sending.start(new Metadata(), whole);
-        } else {
-            sending =
-                    new MemberRequest<>(driver, requestNumber, link, method.descriptor(), deadline, answers);
-            sending.start(SessionKeyFilter.headers(application.name()), whole);
-            sending.halfClose();
-            shared.bypassed();
-        }
+        var sending = new MemberRequest<>(driver, requestNumber, link, method.descriptor(), deadline,
+                answer -> driver.happened(
+                        new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer))));
         attempt = sending;
+        sending.start(SessionKeyFilter.headers(application.name()), Objects.requireNonNull(request));
+        sending.halfClose();
         return sending;
     }
 

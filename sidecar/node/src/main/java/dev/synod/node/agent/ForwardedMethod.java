@@ -19,7 +19,6 @@ import java.io.IOException;
 /** Reads from the bytes of a method's messages the few facts that the core needs. */
 final class ForwardedMethod {
     private final MethodDescriptor<byte[], byte[]> descriptor;
-    private final String name;
     private final boolean reads;
     private final boolean acquires;
     private final boolean campaigns;
@@ -31,8 +30,6 @@ final class ForwardedMethod {
     ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor) {
         Method method = Methods.of(descriptor);
         this.descriptor = descriptor;
-        this.name =
-                descriptor.getFullMethodName().substring(descriptor.getFullMethodName().lastIndexOf('.') + 1);
         this.reads = method.repetition() == Method.Repetition.READS;
         this.acquires = method.kind() == CallKind.ACQUIRE;
         this.campaigns = method.kind() == CallKind.CAMPAIGN;
@@ -57,11 +54,6 @@ final class ForwardedMethod {
 
     MethodDescriptor<byte[], byte[]> descriptor() {
         return descriptor;
-    }
-
-    /** The name in a stream of calls, such as {@code LockService/AcquireLock}. */
-    String name() {
-        return name;
     }
 
     /**

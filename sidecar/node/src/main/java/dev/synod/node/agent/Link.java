@@ -59,7 +59,6 @@ public final class Link {
     private final ManagedChannel channel;
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
-    private final SharedCalls shared;
     private @Nullable ManagedChannel tunnels;
     private int openTunnels;
 
@@ -72,7 +71,6 @@ public final class Link {
         this.eventLoop = eventLoop;
         this.events = events;
         this.channel = connect();
-        this.shared = new SharedCalls(channel);
         ask(HealthGrpc.getWatchMethod(), READY,
                 health -> events
                         .accept(new LinkEvent.Reported(number, health.getStatus() == ServingStatus.SERVING)),
@@ -167,10 +165,6 @@ public final class Link {
         return channel.newCall(method, options);
     }
 
-    SharedCalls shared() {
-        return shared;
-    }
-
     /** The name of the member, for people. */
     String name() {
         return target.name();
@@ -201,7 +195,6 @@ public final class Link {
     /** See {@link dev.synod.agent.LinkEffect.Retire}. */
     void retire() {
         reports.cancel(null);
-        shared.retire();
         channel.shutdown();
         endTunnels();
     }

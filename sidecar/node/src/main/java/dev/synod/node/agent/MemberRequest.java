@@ -51,18 +51,6 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
                 CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
     }
 
-    /** A call in the shared stream of the link. */
-    MemberRequest(CoreDriver driver, long number, Link link, ClientCall<byte[], R> shared,
-            Consumer<R> answers) {
-        this.driver = driver;
-        this.number = number;
-        this.link = link;
-        this.answers = answers;
-        this.unary = true;
-        this.call = shared;
-        this.sent = true;
-    }
-
     void start(Metadata headers, byte[] request) {
         call.start(this, headers);
         call.sendMessage(request);

@@ -108,9 +108,7 @@ final class CallAdmission {
             wrong = places.take(opened);
             if (wrong == null) {
                 connection.count(opened, 1);
-                if (!opened.isStreamOfAgent()) {
-                    open.add(opened);
-                }
+                open.add(opened);
                 return opened.begin(headers);
             }
         }

@@ -18,7 +18,6 @@ final class CallPlaces {
     }
 
     private final Limit streams;
-    private final Limit streamsOfAgents;
     private final Limit releases = new Limit("releases", CallLimits.CALLS_OF_KIND_MAX);
     private final Limit others;
     private final Limit reads = new Limit("reads", CallLimits.CALLS_OF_KIND_MAX);
@@ -28,7 +27,6 @@ final class CallPlaces {
 
     CallPlaces(CallLimits limits) {
         streams = new Limit("streams of sessions and calls", limits.callsMax());
-        streamsOfAgents = new Limit("streams of calls of agents", limits.agentsMax());
         others = new Limit("calls", limits.callsMax());
     }
 
@@ -36,7 +34,7 @@ final class CallPlaces {
     @Nullable
     StatusRuntimeException take(OpenCall<?, ?> call) {
         Limit full = switch (call.kind()) {
-            case SESSION, CALLS -> take(call, List.of(call.isStreamOfAgent() ? streamsOfAgents : streams));
+            case SESSION, CALLS -> take(call, List.of(streams));
             case RELEASE -> take(call, List.of(releases));
             case READ, IDENTITY -> takeOrdinary(call, List.of(reads, others));
             case COMMAND, CREATE_SESSION -> takeOrdinary(call, List.of(writes, others));

@@ -33,7 +33,6 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
     private final CallStreams streams;
     private final ServerCall<ExchangeCallsRequest, ExchangeCallsResponse> stream;
     private final Metadata headers;
-    private final boolean isOfAgent;
     private final StreamedCalls calls;
     private final Runnable readOn = this::readOn;
     private final Map<Long, Part> open = new HashMap<>();
@@ -49,7 +48,6 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
         this.streams = streams;
         this.stream = stream;
         this.headers = headers;
-        this.isOfAgent = Connection.isOfAgent(stream.getAttributes());
         this.calls = Connection.of(stream.getAttributes(), streams.limits()).streamed();
         stream.sendHeaders(new Metadata()); // the client waits for them before it uses the stream
         reading = true;
@@ -163,15 +161,11 @@ final class CallStream extends ServerCall.Listener<ExchangeCallsRequest> {
             }
             open.put(id, this);
             calls.begins();
-            call = LocalCall.start(method, message.getRequest(), headers(message), stream.getAttributes(),
+            call = LocalCall.start(method, message.getRequest(), headers, stream.getAttributes(),
                     context(message), this);
             if (ended) {
                 sent(call);
             }
-        }
-
-        private Metadata headers(ExchangeCallsRequest message) {
-            return isOfAgent ? SessionKeyFilter.headers(message.getApplication()) : headers;
         }
 
         private CancellableContext context(ExchangeCallsRequest message) {

@@ -120,11 +120,6 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         return kind;
     }
 
-    /** Whether it only carries the calls of an agent. It then counts as part of the connection. */
-    boolean isStreamOfAgent() {
-        return kind == CallKind.CALLS && connection.isOfAgent();
-    }
-
     Connection connection() {
         return connection;
     }

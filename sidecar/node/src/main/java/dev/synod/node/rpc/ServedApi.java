@@ -122,10 +122,7 @@ public interface ServedApi {
                 .maxRstFramesPerWindow(Integer.MAX_VALUE, 1)
                 .addTransportFilter(Connection.OF_AGENTS).addTransportFilter(transportFilter())
                 .addStreamTracerFactory(common().partialRequests());
-        UnaryOperator<ServerServiceDefinition> guarded = service -> checked.apply(
-                ServerInterceptors.intercept(ReadableRequests.of(service), interceptors(Trust.CONNECTION)));
-        List<ServerServiceDefinition> services = services().stream().map(guarded).toList();
-        services.forEach(server::addService);
-        server.addService(guarded.apply(common().callStreams(services)));
+        services().forEach(service -> server.addService(checked.apply(
+                ServerInterceptors.intercept(ReadableRequests.of(service), interceptors(Trust.CONNECTION)))));
     }
 }

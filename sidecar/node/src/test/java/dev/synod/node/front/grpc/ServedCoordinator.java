@@ -202,11 +202,6 @@ public final class ServedCoordinator implements AutoCloseable {
         return connected;
     }
 
-    /** The server that an agent calls. */
-    public Server portOfAgents() {
-        return servers.getFirst();
-    }
-
     public int port() {
         return server.getPort();
     }
