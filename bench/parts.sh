@@ -46,7 +46,7 @@ make_work() {
     trap 'exit 130' INT TERM
 }
 
-# with_jdk DISTRIBUTION COPY [JVM_OPTION]...: copies a folder distribution, with a complete JDK as its runtime.
+# with_jdk DISTRIBUTION COPY: copies a folder distribution, with a complete JDK as its runtime.
 with_jdk() {
     local shipped=$1 home=$2 options
     mkdir -p "$home/lib"
@@ -57,7 +57,7 @@ with_jdk() {
     find "$shipped/runtime/lib" -name 'libnetty*' -exec ln -s -t "$home/lib" {} +
     for options in lib/{sidecar,agent}.options; do
         rm "$home/$options"
-        { cat "$shipped/$options" && printf '"%s"\n' "-Djava.library.path=$home/lib" "${@:3}"; } >"$home/$options"
+        { cat "$shipped/$options" && printf '"%s"\n' "-Djava.library.path=$home/lib"; } >"$home/$options"
     done
 }
 

@@ -11,7 +11,6 @@ enum Document {
     COLD("<!-- summary: bench/run --cold --write-docs -->\n"),
     LEASE("<!-- summary: bench/run --lease --write-docs -->\n"),
     GROUPS("<!-- summary: bench/run --groups --write-docs -->\n"),
-    PATH("<!-- summary: bench/run --path --write-docs -->\n"),
     SLOW("<!-- summary: bench/run --slow --write-docs -->\n");
 
     static final String END = "<!-- end of figures -->\n";

@@ -33,11 +33,6 @@ final class Kernel {
         return number(PROC.resolve(process.pid() + "/status"), "RssAnon:") / 1024.0;
     }
 
-    /** The id of the process that traces this one; 0 for none. */
-    static long tracer(ProcessHandle process) throws IOException {
-        return number(PROC.resolve(process.pid() + "/status"), "TracerPid:");
-    }
-
     private static long number(Path file, String name) throws IOException {
         for (String line : Files.readAllLines(file)) {
             if (line.startsWith(name)) {

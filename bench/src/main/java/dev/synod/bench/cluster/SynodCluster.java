@@ -173,7 +173,7 @@ public final class SynodCluster implements Cluster {
         if (network == Network.DISTANT) {
             for (SidecarProcess member : members) {
                 List<String> prefix = Zone.enter(member.port(Port.PEERS));
-                launchAgent(distribution.startedBy(prefix, work.resolve("zone-of-" + member)), members);
+                launchAgent(distribution.startedBy(prefix, work.resolve("zone-of-" + member)));
             }
             agents.forEach(SidecarProcess::awaitReady);
             // On a busy machine, an agent cannot tell which member is nearest, and tries again after 45 s.
@@ -243,11 +243,6 @@ public final class SynodCluster implements Cluster {
         return near;
     }
 
-    /** The sidecar of a member. */
-    public SidecarProcess member(int member) {
-        return members.get(member);
-    }
-
     /** The address of the native API of a member. */
     public String endpoint(int member) {
         return members.get(member).endpoint();
@@ -260,21 +255,14 @@ public final class SynodCluster implements Cluster {
         return agent;
     }
 
-    /** Starts an agent that begins with this member, and waits until it is ready. */
-    public SidecarProcess startAgentOf(int member) throws IOException {
-        SidecarProcess agent = launchAgent(distribution, List.of(members.get(member)));
-        agent.awaitReady();
-        return agent;
-    }
-
     /** Starts another agent of the members with these additional flags. It is not ready yet. */
     public SidecarProcess launchAgent(String... additional) throws IOException {
-        return launchAgent(distribution, members, additional);
+        return launchAgent(distribution, additional);
     }
 
-    private synchronized SidecarProcess launchAgent(Distribution of, List<SidecarProcess> known,
-            String... additional) throws IOException {
-        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(known));
+    private synchronized SidecarProcess launchAgent(Distribution of, String... additional)
+            throws IOException {
+        List<String> flags = new ArrayList<>(SidecarProcess.agentFlags(members));
         flags.addAll(List.of(additional));
         SidecarProcess agent = sidecar(of, "agent-" + agents.size(), flags);
         agents.add(agent);
@@ -304,16 +292,8 @@ public final class SynodCluster implements Cluster {
 
     /** Connects a client to a member or an agent. */
     public Client connect(SidecarProcess sidecar) {
-        return connect(sidecar, Coordination.builder());
-    }
-
-    /** The same, with a session of this TTL. */
-    public Client connect(SidecarProcess sidecar, Duration ttl) {
-        return connect(sidecar, Coordination.builder().ttl(ttl));
-    }
-
-    private Client connect(SidecarProcess sidecar, Coordination.Builder builder) {
-        builder.endpoint(sidecar.endpoint()).connectTimeout(PATIENCE).callTimeout(PATIENCE);
+        Coordination.Builder builder = Coordination.builder().endpoint(sidecar.endpoint())
+                .connectTimeout(PATIENCE).callTimeout(PATIENCE);
         token.ifPresent(builder::tokenFile);
         return new Application(builder.connect());
     }
