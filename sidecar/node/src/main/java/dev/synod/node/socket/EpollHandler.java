@@ -11,7 +11,7 @@ import io.netty.channel.epoll.EpollIoOps;
  * Netty's handler for epoll, with one difference: a socket stays registered while it waits for no event, as
  * when a client has closed its end of a connection.
  *
- * <p>Netty 4.2.17 removes such a socket from epoll, and never adds it again. The next attempt to resume
+ * <p>Netty 4.2.21 removes such a socket from epoll, and never adds it again. The next attempt to resume
  * reading, or to wait for space for an answer, then throws an exception that would stop the process.
  */
 record EpollHandler(IoHandler netty) implements IoHandler {
