@@ -7,6 +7,7 @@ import pytest
 from support import PATIENCE, run, until
 
 from synod_client import Client, LocateTimeout
+from synod_client._work import Work
 
 
 def watchers():
@@ -27,6 +28,16 @@ def test_a_task_has_done_its_set_up_when_its_shard_is_located(synod):
         await running
 
     asyncio.run(main())
+
+
+def test_a_shard_is_located_before_its_thread_has_entered_it(synod, monkeypatch):
+    group, located, perform = synod.group("rooms", shards=1), threading.Event(), Work.perform
+    monkeypatch.setattr(Work, "perform", lambda work, shard: located.wait(PATIENCE) and perform(work, shard))
+    group.each(lambda shard: shard.lost.wait())
+    try:
+        assert group.locate("a", local_only=True, wait=PATIENCE)
+    finally:
+        located.set()
 
 
 def test_a_crowd_shares_one_watch_and_leaves_no_listener(synod):

@@ -41,6 +41,10 @@ class Shard(Hold):
         """Whether the work must end although the shard is still held, so that it can store its position."""
         return self._claim.moving and self.held
 
+    def __bool__(self) -> bool:
+        """A shard is granted before its block enters it, and `locate` can return it in between."""
+        return True
+
     def release(self) -> None:
         """Does nothing. A shard is released when its block ends, because the sidecar needs the outcome."""
 
