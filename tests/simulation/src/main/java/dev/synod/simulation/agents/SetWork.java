@@ -35,8 +35,9 @@ final class SetWork implements HoldWork, SetClaim.Owner {
         this.pods = holds.pods;
         this.client = client;
         this.claimant = new Claimant(client.session().session(), owner);
-        this.names = LockOrder
-                .of(Stream.generate(() -> pods.any(holds.locks)).limit(1 + pods.random().below(3)).toList());
+        this.names = LockOrder.of(
+                Stream.generate(() -> pods.any(holds.locks)).limit(1 + pods.random().below(3)).toList(),
+                name -> name);
         this.isShared = pods.random().chance(0.15);
         this.isOfFirstPhase = !pods.outside().isHealed();
         long limitNanos = pods.random().chance(0.3) ? 0 : pods.random().below(2 * SECOND_NANOS);
