@@ -1,5 +1,8 @@
 package dev.synod.cli.kubectl;
 
+import dev.synod.admin.failure.CommandException;
+import dev.synod.admin.failure.ExitStatus;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -7,10 +10,12 @@ import java.util.List;
  *
  * @param kubectl runs in the namespace of the cluster
  */
-record Cluster(Kubectl kubectl, Json object) {
+record Cluster(Kubectl kubectl, Json object) implements Sidecars {
     static final String KIND = "coordinationclusters.synod.dev";
     /** The name of the sidecar's container. */
     static final String SIDECAR = "synod";
+
+    private static final int CANDIDATES_MAX = 3;
 
     /** Reads the cluster again. */
     Cluster current() {
@@ -21,7 +26,8 @@ record Cluster(Kubectl kubectl, Json object) {
         return object.name();
     }
 
-    String namespace() {
+    @Override
+    public String namespace() {
         return object.text("metadata", "namespace");
     }
 
@@ -31,6 +37,30 @@ record Cluster(Kubectl kubectl, Json object) {
 
     List<Json> members() {
         return status().list("members");
+    }
+
+    /** The leader's pod comes first only if no other member is as healthy. */
+    List<String> bestMembers(String avoided) {
+        String leader = status().text("leader");
+        return members().stream()
+                .sorted(Comparator.comparing((Json member) -> !member.text("health").equals("Healthy"))
+                        .thenComparing(member -> member.text("name").equals(avoided))
+                        .thenComparing(member -> member.text("name").equals(leader)))
+                .limit(CANDIDATES_MAX).map(member -> member.text("name")).toList();
+    }
+
+    @Override
+    public List<String> candidates(String avoided) {
+        List<String> found = current().bestMembers(avoided);
+        if (found.isEmpty()) {
+            throw withoutMembers();
+        }
+        return found;
+    }
+
+    CommandException withoutMembers() {
+        return new CommandException(ExitStatus.UNAVAILABLE,
+                "the cluster %s has no members; see kubectl synod status".formatted(this));
     }
 
     Json condition(String type) {

@@ -6,9 +6,10 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import java.io.Console;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -84,13 +85,60 @@ final class ClusterOptions {
         return name;
     }
 
-    /** Reads the only cluster that the options allow: in the namespace, of a binding there, or anywhere. */
-    Cluster find() {
-        List<Cluster> found = clusters(name, selected());
-        if (found.isEmpty()) {
-            found = bindings().stream().map(this::follow).toList();
+    /**
+     * What the options select. At least one of the two is set.
+     *
+     * @param cluster null if the user may not read the cluster of the binding
+     * @param binding null unless it leads to the cluster
+     */
+    record Selected(@Nullable Cluster cluster, @Nullable Binding binding) {
+        /** The members if the user may start commands in them, and otherwise the agents of the team. */
+        Sidecars sidecars() {
+            return binding == null || cluster != null && mayExec(cluster)
+                    ? Objects.requireNonNull(cluster)
+                    : binding;
         }
-        return only(found.isEmpty() ? anywhere() : found);
+
+        private static boolean mayExec(Cluster cluster) {
+            try {
+                cluster.kubectl().text("auth", "can-i", "create", "pods", "--subresource=exec");
+                return true;
+            } catch (CommandException e) {
+                return false; // "no" has the exit status 1
+            }
+        }
+    }
+
+    /** Selects the only cluster that the options allow: in the namespace, of a binding there, or anywhere. */
+    Selected select() {
+        List<Cluster> found = clusters(name, selected());
+        List<Binding> bindings = found.isEmpty() ? bindings() : List.of();
+        if (bindings.size() > 1) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "the namespace uses %s clusters; select one of its bindings with --cluster: %s".formatted(
+                            bindings.size(), bindings.stream().limit(NAMED_MAX).map(it -> it.object().name())
+                                    .collect(joining(", "))));
+        }
+        return bindings.isEmpty()
+                ? new Selected(only(found.isEmpty() ? anywhere() : found), null)
+                : new Selected(follow(bindings.getFirst()), bindings.getFirst());
+    }
+
+    /** The same for a command that needs the cluster itself. */
+    Cluster find() {
+        Selected selected = select();
+        Cluster cluster = selected.cluster();
+        if (cluster == null) {
+            throw new CommandException(ExitStatus.DENIED,
+                    "%s, which you may not read; ask its owners, or see kubectl synod status"
+                            .formatted(selected.binding()));
+        }
+        return cluster;
+    }
+
+    /** Whether the namespace has a binding, but no cluster. */
+    boolean isBound() {
+        return !bindings().isEmpty() && clusters(name, selected()).isEmpty();
     }
 
     /**
@@ -164,20 +212,29 @@ final class ClusterOptions {
         } catch (CommandException e) {
             return List.of(); // the user may not read bindings, or the operator is too old to have them
         }
-        Set<Json> seen = new HashSet<>();
-        return objects.stream().map(Binding::new)
-                .filter(it -> name == null || name.equals(it.object().name()) || name.equals(it.cluster()))
-                .filter(it -> seen.add(it.object().at("spec", "cluster"))).toList();
+        Map<Json, List<Json>> byCluster = new LinkedHashMap<>();
+        objects.stream()
+                .filter(it -> name == null || name.equals(it.name())
+                        || name.equals(it.text("spec", "cluster", "name")))
+                .forEach(it -> byCluster.computeIfAbsent(it.at("spec", "cluster"), _ -> new ArrayList<>())
+                        .add(it));
+        return byCluster.values().stream()
+                .map(alike -> new Binding(
+                        kubectl().with("--namespace=" + alike.getFirst().text("metadata", "namespace")),
+                        alike.getFirst(), alike.stream().map(Json::name).toList()))
+                .toList();
     }
 
-    private Cluster follow(Binding binding) {
+    /** The cluster of a binding; null if the user may not read it. */
+    private @Nullable Cluster follow(Binding binding) {
         List<Cluster> found;
         try {
             found = clusters(binding.cluster(), "--namespace=" + binding.clusterNamespace());
         } catch (CommandException e) {
-            throw e.status() != ExitStatus.DENIED ? e : new CommandException(ExitStatus.DENIED, """
-                    %s, which you may not read; ask its owners, or run synodctl in one of your pods, as in: \
-                    kubectl exec POD -c synod -- synodctl lock list PREFIX""".formatted(binding), e);
+            if (e.status() == ExitStatus.DENIED) {
+                return null;
+            }
+            throw e;
         }
         if (found.isEmpty()) {
             throw new CommandException(ExitStatus.NO,
@@ -192,24 +249,5 @@ final class ClusterOptions {
                 .map(object -> new Cluster(
                         kubectl().with("--namespace=" + object.text("metadata", "namespace")), object))
                 .toList();
-    }
-
-    /** A CoordinationBinding. */
-    private record Binding(Json object) {
-        static final String KIND = "coordinationbindings.synod.dev";
-
-        String cluster() {
-            return object.text("spec", "cluster", "name");
-        }
-
-        String clusterNamespace() {
-            return object.text("spec", "cluster", "namespace");
-        }
-
-        @Override
-        public String toString() {
-            return "the binding %s/%s uses the cluster %s/%s".formatted(
-                    object.text("metadata", "namespace"), object.name(), clusterNamespace(), cluster());
-        }
     }
 }

@@ -26,7 +26,13 @@ import picocli.CommandLine.Spec;
 
 /** Shows what the operator and Kubernetes report about a cluster. */
 @Command(name = "status",
-        description = {"Show the state of a cluster, its members, and what needs attention.", ""},
+        description = {"Show the state of a cluster, its members, and what needs attention.",
+            "",
+            """
+                    In the namespace of a team, it first shows the binding, with the jobs and groups that \
+                    are in trouble. If you may not read the cluster, it shows only the binding, and the exit \
+                    status says whether that is ready.""",
+            ""},
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the cluster is ready", "1:the cluster is not ready, or does not exist"},
         footer = {"", "Examples:",
@@ -48,7 +54,15 @@ public final class ClusterStatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Cluster cluster = options.find();
+        ClusterOptions.Selected selected = options.select();
+        Binding binding = selected.binding();
+        Cluster cluster = selected.cluster();
+        if (binding != null) {
+            Output.text(spec, BindingStatus.text(binding) + (cluster == null ? "" : "\n"));
+        }
+        if (cluster == null) {
+            return (binding != null && binding.isReady() ? ExitStatus.OK : ExitStatus.NO).status();
+        }
         summary(cluster);
         if (!cluster.is("Hibernated")) {
             members(cluster);

@@ -49,7 +49,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
-        try (PodSource source = new PodSource(options.find(), prefix)) {
+        try (PodSource source = new PodSource(options.select().sidecars(), prefix)) {
             show(source);
         }
         return ExitStatus.OK.status();
@@ -88,7 +88,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     /** Lists locks. */
     @Command(name = "locks",
-            description = "List the locks of all Synod namespaces, with their holders and queues.",
+            description = "List the locks that you may read, with their holders and queues.",
             footer = {"", "Examples:",
                 "  kubectl synod locks",
                 "  kubectl synod locks -n platform default/billing/ -o json"})
@@ -107,7 +107,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     /** Lists elections. */
     @Command(name = "elections",
-            description = "List the elections of all Synod namespaces, with their leaders and queues.",
+            description = "List the elections that you may read, with their leaders and queues.",
             footer = {"", "Examples:",
                 "  kubectl synod elections"})
     public static final class Elections extends OverviewCommand {
@@ -130,7 +130,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     /** Lists jobs. */
     @Command(name = "jobs",
-            description = "List the jobs of all Synod namespaces, with their next time and last runs.",
+            description = "List the jobs that you may read, with their next time and last runs.",
             footer = {"", "Examples:",
                 "  kubectl synod jobs",
                 "  kubectl synod jobs default/billing/report --runs 10"})
@@ -165,7 +165,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
     /** Lists groups. */
     @Command(name = "groups",
-            description = "List the groups of all Synod namespaces, with the states of their shards.",
+            description = "List the groups that you may read, with the states of their shards.",
             footer = {"", "Examples:",
                 "  kubectl synod groups",
                 "  kubectl synod groups default/orders --details"})

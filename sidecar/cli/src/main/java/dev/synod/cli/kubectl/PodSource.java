@@ -8,22 +8,20 @@ import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads overviews through {@code kubectl exec}. Each exec starts a JVM within the memory limit of a member,
- * so one exec serves all reads, and it uses the leader's pod only if no other member is as healthy.
+ * Reads overviews through {@code kubectl exec}. Each exec starts a JVM within the memory limit of a sidecar,
+ * so one exec serves all reads.
  */
 final class PodSource implements OverviewSource, AutoCloseable {
-    private static final int ATTEMPTS_MAX = 3;
     /** After all attempts have failed, no exec starts for this time. */
     private static final Duration PAUSE = Duration.ofSeconds(5);
     /** A member without a quorum is left after this time, because only this member may be cut off. */
     private static final Duration UNCONFIRMED_MAX = Duration.ofSeconds(30);
 
-    private final Cluster cluster;
+    private final Sidecars sidecars;
     private final String prefix;
     private Kubectl.@Nullable Run feed;
     private String pod = "";
@@ -32,8 +30,8 @@ final class PodSource implements OverviewSource, AutoCloseable {
     private @Nullable CommandException failure;
     private long failedAtNanos;
 
-    PodSource(Cluster cluster, String prefix) {
-        this.cluster = cluster;
+    PodSource(Sidecars sidecars, String prefix) {
+        this.sidecars = sidecars;
         this.prefix = prefix;
     }
 
@@ -58,19 +56,19 @@ final class PodSource implements OverviewSource, AutoCloseable {
         throw failure;
     }
 
-    /** The commands run in the member that has provided the last overview. */
+    /** The commands run in the sidecar that has provided the last overview. */
     @Override
     public StuckViews stuckViews() {
-        return new StuckViews("kubectl exec -n %s %s -c %s -- synodctl".formatted(cluster.namespace(), pod,
+        return new StuckViews("kubectl exec -n %s %s -c %s -- synodctl".formatted(sidecars.namespace(), pod,
                 Cluster.SIDECAR), "");
     }
 
     private GetOverviewResponse connect() {
         List<CommandException> failures = new ArrayList<>();
-        for (String candidate : candidates(cluster.current(), avoided)) {
+        for (String candidate : sidecars.candidates(avoided)) {
             pod = candidate;
             confirmedAtNanos = System.nanoTime();
-            feed = cluster.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
+            feed = sidecars.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
                     "synodctl", FeedCommand.NAME, "--prefix=" + prefix);
             try {
                 return next(feed);
@@ -82,20 +80,7 @@ final class PodSource implements OverviewSource, AutoCloseable {
                 failures.add(explained(e));
             }
         }
-        throw failures.isEmpty()
-                ? new CommandException(ExitStatus.UNAVAILABLE,
-                        "the cluster %s has no members; see kubectl synod status".formatted(cluster))
-                : failures.getFirst();
-    }
-
-    /** The pods of the members that are best suited for an exec. */
-    static List<String> candidates(Cluster current, String avoided) {
-        String leader = current.status().text("leader");
-        return current.members().stream()
-                .sorted(Comparator.comparing((Json member) -> !member.text("health").equals("Healthy"))
-                        .thenComparing(member -> member.text("name").equals(avoided))
-                        .thenComparing(member -> member.text("name").equals(leader)))
-                .limit(ATTEMPTS_MAX).map(member -> member.text("name")).toList();
+        throw failures.getFirst();
     }
 
     private GetOverviewResponse next(Kubectl.Run running) {

@@ -15,6 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** The running agents of a Kubernetes namespace. A command in one counts towards its memory limit. */
 record TeamAgents(List<Json> pods) {
     private static final BigDecimal MEMORY_MIN = BigDecimal.valueOf(128 << 20);
+    /** An overview is larger than a job, and the live page keeps its command running. */
+    private static final BigDecimal OVERVIEW_MEMORY_MIN = BigDecimal.valueOf(192 << 20);
+    private static final int CANDIDATES_MAX = 3;
+    /** The newest pod stays longest in a rollout. The agent of a leader needs its memory for connections. */
+    private static final Comparator<Json> BEST_FIRST = Comparator
+            .comparing((Json pod) -> pod.text("metadata", "labels", LeaderInjection.LEADER).isEmpty())
+            .thenComparing(pod -> pod.text("metadata", "creationTimestamp")).reversed();
 
     /** @param of the binding or cluster; null for all */
     static TeamAgents list(Kubectl kubectl, @Nullable String of) {
@@ -33,13 +40,18 @@ record TeamAgents(List<Json> pods) {
         return where(pod -> pod.name().equals(name));
     }
 
+    /** Those of these bindings. */
+    TeamAgents of(List<String> bindings) {
+        return where(pod -> bindings.contains(pod.text("metadata", "labels", AgentPod.AGENT_OF)));
+    }
+
     /** Those that a command cannot push over their memory limit. */
-    private TeamAgents withRoom() {
+    private TeamAgents withRoom(BigDecimal limitMin) {
         return where(pod -> Quantities
                 .amount(Json.find(pod.list("spec", "initContainers"), Cluster.SIDECAR, "name")
                         .text("resources", "limits", "memory"))
                 .or(() -> Quantities.amount(pod.text("spec", "resources", "limits", "memory")))
-                .filter(limit -> limit.compareTo(MEMORY_MIN) < 0).isEmpty());
+                .filter(limit -> limit.compareTo(limitMin) < 0).isEmpty());
     }
 
     private TeamAgents where(Predicate<Json> condition) {
@@ -59,12 +71,16 @@ record TeamAgents(List<Json> pods) {
         return sources.isEmpty() ? null : sources.getFirst();
     }
 
-    /** The newest pod stays longest in a rollout. The agent of a leader needs its memory for connections. */
+    /** The pod for a short command. */
     Optional<String> best() {
-        return withRoom().pods.stream()
-                .max(Comparator.comparing(
-                        (Json pod) -> pod.text("metadata", "labels", LeaderInjection.LEADER).isEmpty())
-                        .thenComparing(pod -> pod.text("metadata", "creationTimestamp")))
-                .map(Json::name);
+        return withRoom(MEMORY_MIN).pods.stream().min(BEST_FIRST).map(Json::name);
+    }
+
+    /** The pods that are best suited to read overviews. */
+    List<String> forOverviews(String avoided) {
+        return withRoom(OVERVIEW_MEMORY_MIN).pods.stream()
+                .sorted(Comparator.comparing((Json pod) -> pod.name().equals(avoided))
+                        .thenComparing(BEST_FIRST))
+                .limit(CANDIDATES_MAX).map(Json::name).toList();
     }
 }

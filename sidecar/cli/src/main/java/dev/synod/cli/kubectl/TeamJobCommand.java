@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -32,12 +33,13 @@ import picocli.CommandLine.Spec;
             """
                     This runs synodctl job ACTION NAME in the agent of one of your pods, with the rights and \
                     the Synod namespace of that pod, and exits with its status. If the Kubernetes namespace \
-                    has no agent, it uses a member of the cluster there.""",
+                    has no agent, it uses a member, with the Synod namespace of the binding if there \
+                    is one.""",
             ""},
         footer = {"", "Examples:",
-            "  kubectl synod job show billing/report -n billing",
-            "  kubectl synod job trigger billing/report --wait",
-            "  kubectl synod job pause billing/report"})
+            "  kubectl synod job show report -n billing",
+            "  kubectl synod job trigger report --wait",
+            "  kubectl synod job pause report"})
 public final class TeamJobCommand implements Callable<Integer> {
     private static final List<String> CONTROLS = List.of("trigger", "pause", "resume", "stop");
     private static final String ATTACHED = "--attached";
@@ -110,15 +112,26 @@ public final class TeamJobCommand implements Callable<Integer> {
         if (pod != null) {
             return run(kubectl, pod, () -> Optional.ofNullable(pod));
         }
-        Cluster cluster = options.findToChange("job " + action);
-        return run(cluster.kubectl(),
-                member(cluster).orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
-                        "the cluster %s has no members; see kubectl synod status".formatted(cluster))),
+        Cluster cluster = options.isBound() ? clusterOfTeam() : options.findToChange("job " + action);
+        return run(cluster.kubectl(), member(cluster).orElseThrow(cluster::withoutMembers),
                 () -> member(cluster.current()));
     }
 
+    /** A member would otherwise use its own Synod namespace, where a job may have the same name. */
+    private Cluster clusterOfTeam() {
+        ClusterOptions.Selected selected = options.select();
+        Binding binding = Objects.requireNonNull(selected.binding());
+        if (synodNamespace == null && !binding.synodNamespace().isEmpty()) {
+            synodNamespace = binding.synodNamespace();
+        }
+        if (synodNamespace != null && selected.sidecars() instanceof Cluster cluster) {
+            return cluster;
+        }
+        throw binding.withoutAgents();
+    }
+
     private static Optional<String> member(Cluster cluster) {
-        return PodSource.candidates(cluster, "").stream().findFirst();
+        return cluster.bestMembers("").stream().findFirst();
     }
 
     /** @param best finds the pod in which a wait continues */

@@ -35,6 +35,9 @@ public final class FeedCommand implements Callable<Integer> {
     /** If the connection of kubectl breaks, the container runtime may leave standard input open. */
     private static final Duration IDLE_MAX = Duration.ofMinutes(1);
     private static final String ERROR = "!";
+    private static final String MEMORY_IS_SHORT = """
+            the container of the sidecar is close to its memory limit; end other commands of kubectl synod, \
+            or raise that limit""";
 
     @Spec CommandSpec spec = CommandSpec.create();
 
@@ -49,6 +52,10 @@ public final class FeedCommand implements Callable<Integer> {
         try (SidecarConnection sidecar = options.open()) {
             OverviewSource source = OverviewSource.of(sidecar, prefix);
             while (Boolean.TRUE.equals(requests.poll(IDLE_MAX.toSeconds(), TimeUnit.SECONDS))) {
+                if (ContainerMemory.OWN.isShort()) {
+                    Output.line(spec, ERROR + MEMORY_IS_SHORT);
+                    break;
+                }
                 Output.line(spec, encoded(source));
             }
         }

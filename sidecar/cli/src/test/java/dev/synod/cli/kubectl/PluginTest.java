@@ -231,14 +231,14 @@ final class PluginTest {
         feed("orders-2", true);
 
         assertThat(run("locks", "-n", "billing").out()).contains("sales/web");
-        assertThat(calls("exec")).singleElement().asString().startsWith("--namespace=shop ");
+        assertThat(calls(" exec ")).singleElement().asString().startsWith("--namespace=shop ");
         assertThat(run("status", "-n", "billing", "--cluster", "b").out()).contains("shop/orders");
         assertThat(run("restart", "-n", "billing").err()).contains(named,
                 "--namespace shop --cluster orders");
         assertThat(calls("annotate")).isEmpty();
 
         write("here", FORBIDDEN);
-        assertThat(run("locks", "-n", "billing").err()).contains(named + ", which you may not read");
+        assertThat(run("locks", "-n", "billing").err()).contains(named + ", which you can reach only");
         write("here", "echo '{}'");
         assertThat(run("locks", "-n", "billing").err()).contains(named + ", which does not exist");
         write("bindings", FORBIDDEN);
