@@ -307,22 +307,23 @@ async def time_limit(c: Contest) -> None:
 
 
 async def denied(c: Contest) -> None:
-    """a denied withdrawal leaves no lock, and ends the session only after its work"""
+    """a right that is taken away ends waits, and frees a lock only after its work"""
     client, block, waiting = await c.begin(block=True)
     other = await c.hold(client, "b")
-    _, withdrawn = await c.stand_by(await c.holder())
     await c.together(lambda: c.cluster.allow_holds(False))
     try:
-        await c.release(withdrawn)
-        other.tell("release")  # only the end of the session can free it now
+        await is_refused(waiting, ["PERMISSION_DENIED"], ["may not hold"])
         await is_signalled(block)
-        await stays_out(c, block, waiting)
+        lost = await is_lost(other)
+        require("PERMISSION_DENIED" in lost["reason"] or "access rules" in lost["reason"], f"no cause: {lost}")
+        await c.release(other)
     finally:
         await c.together(lambda: c.cluster.allow_holds(True))
+    await stays_out(c, block, await c.enqueue(await c.rival()))
 
 
 async def denied_again(c: Contest) -> None:
-    """a wait that is denied when it is repeated leaves no lock"""
+    """a wait that is denied just before an outage leaves no lock"""
     _, waiting = await c.stand_by(await c.holder())
     await c.together(lambda: c.cluster.allow_holds(False))
     try:

@@ -295,7 +295,7 @@ type HoldResponse_Ended_ struct {
 }
 
 type HoldResponse_Stop_ struct {
-	// Sent at most once, after granted, for a shard, a set of locks or a hold with job_control.
+	// Sent at most once, after granted. For a job, only if the hold has job_control.
 	Stop *HoldResponse_Stop `protobuf:"bytes,5,opt,name=stop,proto3,oneof"`
 }
 
@@ -1227,14 +1227,16 @@ func (x *HoldResponse_Granted) GetFencingTokens() map[string]int64 {
 	return nil
 }
 
-// The work of a run, a shard, a leadership or a set of locks must end. Signal it as after a loss, and send drop when
-// it has ended. The hold stays valid until then, however long that takes, unless somebody uses force.
+// The work of a run, a shard, a leadership, a lock or a set of locks must end. Signal it as after a loss, and send
+// drop when it has ended. The hold stays valid until then, however long that takes, unless somebody uses force or
+// the reason is PERMISSION_DENIED.
 type HoldResponse_Stop struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The id of the hold.
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// STOPPED or TIME_LIMIT for a run, MOVED for a shard or a leadership. For a set of locks, the name of a Cause, such
-	// as BROKEN.
+	// as BROKEN. For all of them and for a lock, PERMISSION_DENIED if the access rules no longer allow the hold: the
+	// session then expires unless the hold is dropped within one TTL.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
 	// What happened.
 	Message       string `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`

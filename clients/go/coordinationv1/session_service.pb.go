@@ -393,6 +393,7 @@ type AttachSessionResponse struct {
 	//	*AttachSessionResponse_StateChange_
 	//	*AttachSessionResponse_ClaimLost_
 	//	*AttachSessionResponse_Draining_
+	//	*AttachSessionResponse_Revoked_
 	Message isAttachSessionResponse_Message `protobuf_oneof:"message"`
 	// The newest revision that the sidecar has applied.
 	Revision      int64 `protobuf:"varint,6,opt,name=revision,proto3" json:"revision,omitempty"`
@@ -482,6 +483,15 @@ func (x *AttachSessionResponse) GetDraining() *AttachSessionResponse_Draining {
 	return nil
 }
 
+func (x *AttachSessionResponse) GetRevoked() *AttachSessionResponse_Revoked {
+	if x != nil {
+		if x, ok := x.Message.(*AttachSessionResponse_Revoked_); ok {
+			return x.Revoked
+		}
+	}
+	return nil
+}
+
 func (x *AttachSessionResponse) GetRevision() int64 {
 	if x != nil {
 		return x.Revision
@@ -518,6 +528,11 @@ type AttachSessionResponse_Draining_ struct {
 	Draining *AttachSessionResponse_Draining `protobuf:"bytes,5,opt,name=draining,proto3,oneof"`
 }
 
+type AttachSessionResponse_Revoked_ struct {
+	// Repeated until the client has released everything that it names.
+	Revoked *AttachSessionResponse_Revoked `protobuf:"bytes,7,opt,name=revoked,proto3,oneof"`
+}
+
 func (*AttachSessionResponse_Attached_) isAttachSessionResponse_Message() {}
 
 func (*AttachSessionResponse_HeartbeatReply_) isAttachSessionResponse_Message() {}
@@ -527,6 +542,8 @@ func (*AttachSessionResponse_StateChange_) isAttachSessionResponse_Message() {}
 func (*AttachSessionResponse_ClaimLost_) isAttachSessionResponse_Message() {}
 
 func (*AttachSessionResponse_Draining_) isAttachSessionResponse_Message() {}
+
+func (*AttachSessionResponse_Revoked_) isAttachSessionResponse_Message() {}
 
 // A request for one session.
 type GetSessionRequest struct {
@@ -1591,6 +1608,54 @@ func (x *AttachSessionResponse_ClaimLost) GetReason() string {
 	return ""
 }
 
+// The access rules no longer allow the client to have some of its locks, leaderships or bound keys. They stay valid
+// for now: stop their work, and then release or delete them, which needs no right. If any of them is left one TTL
+// after the first notice, the session is no longer renewed, and expires.
+type AttachSessionResponse_Revoked struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The fencing token of each lock and leadership, and the mod_revision of each key.
+	Tokens        []int64 `protobuf:"varint,1,rep,packed,name=tokens,proto3" json:"tokens,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *AttachSessionResponse_Revoked) Reset() {
+	*x = AttachSessionResponse_Revoked{}
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *AttachSessionResponse_Revoked) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*AttachSessionResponse_Revoked) ProtoMessage() {}
+
+func (x *AttachSessionResponse_Revoked) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use AttachSessionResponse_Revoked.ProtoReflect.Descriptor instead.
+func (*AttachSessionResponse_Revoked) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{4, 4}
+}
+
+func (x *AttachSessionResponse_Revoked) GetTokens() []int64 {
+	if x != nil {
+		return x.Tokens
+	}
+	return nil
+}
+
 // The sidecar will stop soon: finish or hand over the work, and expect the stream to break.
 type AttachSessionResponse_Draining struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1602,7 +1667,7 @@ type AttachSessionResponse_Draining struct {
 
 func (x *AttachSessionResponse_Draining) Reset() {
 	*x = AttachSessionResponse_Draining{}
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1614,7 +1679,7 @@ func (x *AttachSessionResponse_Draining) String() string {
 func (*AttachSessionResponse_Draining) ProtoMessage() {}
 
 func (x *AttachSessionResponse_Draining) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[22]
+	mi := &file_synod_coordination_v1_session_service_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1627,7 +1692,7 @@ func (x *AttachSessionResponse_Draining) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AttachSessionResponse_Draining.ProtoReflect.Descriptor instead.
 func (*AttachSessionResponse_Draining) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{4, 4}
+	return file_synod_coordination_v1_session_service_proto_rawDescGZIP(), []int{4, 5}
 }
 
 func (x *AttachSessionResponse_Draining) GetStopsWithin() *durationpb.Duration {
@@ -1678,14 +1743,15 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\x04port\x18\x03 \x01(\x05R\x04port\x12\x16\n" +
 	"\x06device\x18\x04 \x01(\x03R\x06device\x12\x14\n" +
 	"\x05inode\x18\x05 \x01(\x03R\x05inode\x12!\n" +
-	"\fwitness_port\x18\x06 \x01(\x05R\vwitnessPort\"\xf3\v\n" +
+	"\fwitness_port\x18\x06 \x01(\x05R\vwitnessPort\"\xe8\f\n" +
 	"\x15AttachSessionResponse\x12S\n" +
 	"\battached\x18\x01 \x01(\v25.synod.coordination.v1.AttachSessionResponse.AttachedH\x00R\battached\x12f\n" +
 	"\x0fheartbeat_reply\x18\x02 \x01(\v2;.synod.coordination.v1.AttachSessionResponse.HeartbeatReplyH\x00R\x0eheartbeatReply\x12]\n" +
 	"\fstate_change\x18\x03 \x01(\v28.synod.coordination.v1.AttachSessionResponse.StateChangeH\x00R\vstateChange\x12W\n" +
 	"\n" +
 	"claim_lost\x18\x04 \x01(\v26.synod.coordination.v1.AttachSessionResponse.ClaimLostH\x00R\tclaimLost\x12S\n" +
-	"\bdraining\x18\x05 \x01(\v25.synod.coordination.v1.AttachSessionResponse.DrainingH\x00R\bdraining\x12\x1a\n" +
+	"\bdraining\x18\x05 \x01(\v25.synod.coordination.v1.AttachSessionResponse.DrainingH\x00R\bdraining\x12P\n" +
+	"\arevoked\x18\a \x01(\v24.synod.coordination.v1.AttachSessionResponse.RevokedH\x00R\arevoked\x12\x1a\n" +
 	"\brevision\x18\x06 \x01(\x03R\brevision\x1a\x88\x02\n" +
 	"\bAttached\x12+\n" +
 	"\x11attach_generation\x18\x01 \x01(\x03R\x10attachGeneration\x12+\n" +
@@ -1709,7 +1775,9 @@ const file_synod_coordination_v1_session_service_proto_rawDesc = "" +
 	"\bowner_id\x18\x04 \x01(\tR\aownerId\x12#\n" +
 	"\rfencing_token\x18\x05 \x01(\x03R\ffencingToken\x122\n" +
 	"\x05cause\x18\x06 \x01(\x0e2\x1c.synod.coordination.v1.CauseR\x05cause\x12\x16\n" +
-	"\x06reason\x18\a \x01(\tR\x06reason\x1aH\n" +
+	"\x06reason\x18\a \x01(\tR\x06reason\x1a!\n" +
+	"\aRevoked\x12\x16\n" +
+	"\x06tokens\x18\x01 \x03(\x03R\x06tokens\x1aH\n" +
 	"\bDraining\x12<\n" +
 	"\fstops_within\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\vstopsWithinB\t\n" +
 	"\amessage\"\x88\x01\n" +
@@ -1779,7 +1847,7 @@ func file_synod_coordination_v1_session_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_session_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_session_service_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_synod_coordination_v1_session_service_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_synod_coordination_v1_session_service_proto_goTypes = []any{
 	(*CreateSessionRequest)(nil),                 // 0: synod.coordination.v1.CreateSessionRequest
 	(*CreateSessionResponse)(nil),                // 1: synod.coordination.v1.CreateSessionResponse
@@ -1803,64 +1871,66 @@ var file_synod_coordination_v1_session_service_proto_goTypes = []any{
 	(*AttachSessionResponse_HeartbeatReply)(nil), // 19: synod.coordination.v1.AttachSessionResponse.HeartbeatReply
 	(*AttachSessionResponse_StateChange)(nil),    // 20: synod.coordination.v1.AttachSessionResponse.StateChange
 	(*AttachSessionResponse_ClaimLost)(nil),      // 21: synod.coordination.v1.AttachSessionResponse.ClaimLost
-	(*AttachSessionResponse_Draining)(nil),       // 22: synod.coordination.v1.AttachSessionResponse.Draining
-	(*durationpb.Duration)(nil),                  // 23: google.protobuf.Duration
-	(*ReadOptions)(nil),                          // 24: synod.coordination.v1.ReadOptions
-	(*Session)(nil),                              // 25: synod.coordination.v1.Session
-	(*Fence)(nil),                                // 26: synod.coordination.v1.Fence
-	(SessionState)(0),                            // 27: synod.coordination.v1.SessionState
-	(Cause)(0),                                   // 28: synod.coordination.v1.Cause
-	(ClaimKind)(0),                               // 29: synod.coordination.v1.ClaimKind
+	(*AttachSessionResponse_Revoked)(nil),        // 22: synod.coordination.v1.AttachSessionResponse.Revoked
+	(*AttachSessionResponse_Draining)(nil),       // 23: synod.coordination.v1.AttachSessionResponse.Draining
+	(*durationpb.Duration)(nil),                  // 24: google.protobuf.Duration
+	(*ReadOptions)(nil),                          // 25: synod.coordination.v1.ReadOptions
+	(*Session)(nil),                              // 26: synod.coordination.v1.Session
+	(*Fence)(nil),                                // 27: synod.coordination.v1.Fence
+	(SessionState)(0),                            // 28: synod.coordination.v1.SessionState
+	(Cause)(0),                                   // 29: synod.coordination.v1.Cause
+	(ClaimKind)(0),                               // 30: synod.coordination.v1.ClaimKind
 }
 var file_synod_coordination_v1_session_service_proto_depIdxs = []int32{
-	23, // 0: synod.coordination.v1.CreateSessionRequest.ttl:type_name -> google.protobuf.Duration
+	24, // 0: synod.coordination.v1.CreateSessionRequest.ttl:type_name -> google.protobuf.Duration
 	15, // 1: synod.coordination.v1.CreateSessionRequest.labels:type_name -> synod.coordination.v1.CreateSessionRequest.LabelsEntry
-	23, // 2: synod.coordination.v1.CreateSessionRequest.on_disconnect_grace:type_name -> google.protobuf.Duration
-	23, // 3: synod.coordination.v1.CreateSessionResponse.granted_ttl:type_name -> google.protobuf.Duration
+	24, // 2: synod.coordination.v1.CreateSessionRequest.on_disconnect_grace:type_name -> google.protobuf.Duration
+	24, // 3: synod.coordination.v1.CreateSessionResponse.granted_ttl:type_name -> google.protobuf.Duration
 	16, // 4: synod.coordination.v1.AttachSessionRequest.attach:type_name -> synod.coordination.v1.AttachSessionRequest.Attach
 	17, // 5: synod.coordination.v1.AttachSessionRequest.heartbeat:type_name -> synod.coordination.v1.AttachSessionRequest.Heartbeat
 	18, // 6: synod.coordination.v1.AttachSessionResponse.attached:type_name -> synod.coordination.v1.AttachSessionResponse.Attached
 	19, // 7: synod.coordination.v1.AttachSessionResponse.heartbeat_reply:type_name -> synod.coordination.v1.AttachSessionResponse.HeartbeatReply
 	20, // 8: synod.coordination.v1.AttachSessionResponse.state_change:type_name -> synod.coordination.v1.AttachSessionResponse.StateChange
 	21, // 9: synod.coordination.v1.AttachSessionResponse.claim_lost:type_name -> synod.coordination.v1.AttachSessionResponse.ClaimLost
-	22, // 10: synod.coordination.v1.AttachSessionResponse.draining:type_name -> synod.coordination.v1.AttachSessionResponse.Draining
-	24, // 11: synod.coordination.v1.GetSessionRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	25, // 12: synod.coordination.v1.GetSessionResponse.session:type_name -> synod.coordination.v1.Session
-	24, // 13: synod.coordination.v1.ListSessionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	25, // 14: synod.coordination.v1.ListSessionsResponse.sessions:type_name -> synod.coordination.v1.Session
-	26, // 15: synod.coordination.v1.ReportStuckWorkRequest.fences:type_name -> synod.coordination.v1.Fence
-	23, // 16: synod.coordination.v1.AttachSessionRequest.Attach.on_disconnect_grace:type_name -> google.protobuf.Duration
-	3,  // 17: synod.coordination.v1.AttachSessionRequest.Heartbeat.socket:type_name -> synod.coordination.v1.ClientSocket
-	23, // 18: synod.coordination.v1.AttachSessionResponse.Attached.ttl:type_name -> google.protobuf.Duration
-	27, // 19: synod.coordination.v1.AttachSessionResponse.Attached.state:type_name -> synod.coordination.v1.SessionState
-	23, // 20: synod.coordination.v1.AttachSessionResponse.Attached.guaranteed_for:type_name -> google.protobuf.Duration
-	27, // 21: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.state:type_name -> synod.coordination.v1.SessionState
-	23, // 22: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.guaranteed_for:type_name -> google.protobuf.Duration
-	27, // 23: synod.coordination.v1.AttachSessionResponse.StateChange.state:type_name -> synod.coordination.v1.SessionState
-	23, // 24: synod.coordination.v1.AttachSessionResponse.StateChange.guaranteed_for:type_name -> google.protobuf.Duration
-	28, // 25: synod.coordination.v1.AttachSessionResponse.StateChange.cause:type_name -> synod.coordination.v1.Cause
-	29, // 26: synod.coordination.v1.AttachSessionResponse.ClaimLost.kind:type_name -> synod.coordination.v1.ClaimKind
-	28, // 27: synod.coordination.v1.AttachSessionResponse.ClaimLost.cause:type_name -> synod.coordination.v1.Cause
-	23, // 28: synod.coordination.v1.AttachSessionResponse.Draining.stops_within:type_name -> google.protobuf.Duration
-	0,  // 29: synod.coordination.v1.SessionService.CreateSession:input_type -> synod.coordination.v1.CreateSessionRequest
-	2,  // 30: synod.coordination.v1.SessionService.AttachSession:input_type -> synod.coordination.v1.AttachSessionRequest
-	5,  // 31: synod.coordination.v1.SessionService.GetSession:input_type -> synod.coordination.v1.GetSessionRequest
-	7,  // 32: synod.coordination.v1.SessionService.ListSessions:input_type -> synod.coordination.v1.ListSessionsRequest
-	9,  // 33: synod.coordination.v1.SessionService.CloseSession:input_type -> synod.coordination.v1.CloseSessionRequest
-	11, // 34: synod.coordination.v1.SessionService.TrimSession:input_type -> synod.coordination.v1.TrimSessionRequest
-	13, // 35: synod.coordination.v1.SessionService.ReportStuckWork:input_type -> synod.coordination.v1.ReportStuckWorkRequest
-	1,  // 36: synod.coordination.v1.SessionService.CreateSession:output_type -> synod.coordination.v1.CreateSessionResponse
-	4,  // 37: synod.coordination.v1.SessionService.AttachSession:output_type -> synod.coordination.v1.AttachSessionResponse
-	6,  // 38: synod.coordination.v1.SessionService.GetSession:output_type -> synod.coordination.v1.GetSessionResponse
-	8,  // 39: synod.coordination.v1.SessionService.ListSessions:output_type -> synod.coordination.v1.ListSessionsResponse
-	10, // 40: synod.coordination.v1.SessionService.CloseSession:output_type -> synod.coordination.v1.CloseSessionResponse
-	12, // 41: synod.coordination.v1.SessionService.TrimSession:output_type -> synod.coordination.v1.TrimSessionResponse
-	14, // 42: synod.coordination.v1.SessionService.ReportStuckWork:output_type -> synod.coordination.v1.ReportStuckWorkResponse
-	36, // [36:43] is the sub-list for method output_type
-	29, // [29:36] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	23, // 10: synod.coordination.v1.AttachSessionResponse.draining:type_name -> synod.coordination.v1.AttachSessionResponse.Draining
+	22, // 11: synod.coordination.v1.AttachSessionResponse.revoked:type_name -> synod.coordination.v1.AttachSessionResponse.Revoked
+	25, // 12: synod.coordination.v1.GetSessionRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	26, // 13: synod.coordination.v1.GetSessionResponse.session:type_name -> synod.coordination.v1.Session
+	25, // 14: synod.coordination.v1.ListSessionsRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	26, // 15: synod.coordination.v1.ListSessionsResponse.sessions:type_name -> synod.coordination.v1.Session
+	27, // 16: synod.coordination.v1.ReportStuckWorkRequest.fences:type_name -> synod.coordination.v1.Fence
+	24, // 17: synod.coordination.v1.AttachSessionRequest.Attach.on_disconnect_grace:type_name -> google.protobuf.Duration
+	3,  // 18: synod.coordination.v1.AttachSessionRequest.Heartbeat.socket:type_name -> synod.coordination.v1.ClientSocket
+	24, // 19: synod.coordination.v1.AttachSessionResponse.Attached.ttl:type_name -> google.protobuf.Duration
+	28, // 20: synod.coordination.v1.AttachSessionResponse.Attached.state:type_name -> synod.coordination.v1.SessionState
+	24, // 21: synod.coordination.v1.AttachSessionResponse.Attached.guaranteed_for:type_name -> google.protobuf.Duration
+	28, // 22: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.state:type_name -> synod.coordination.v1.SessionState
+	24, // 23: synod.coordination.v1.AttachSessionResponse.HeartbeatReply.guaranteed_for:type_name -> google.protobuf.Duration
+	28, // 24: synod.coordination.v1.AttachSessionResponse.StateChange.state:type_name -> synod.coordination.v1.SessionState
+	24, // 25: synod.coordination.v1.AttachSessionResponse.StateChange.guaranteed_for:type_name -> google.protobuf.Duration
+	29, // 26: synod.coordination.v1.AttachSessionResponse.StateChange.cause:type_name -> synod.coordination.v1.Cause
+	30, // 27: synod.coordination.v1.AttachSessionResponse.ClaimLost.kind:type_name -> synod.coordination.v1.ClaimKind
+	29, // 28: synod.coordination.v1.AttachSessionResponse.ClaimLost.cause:type_name -> synod.coordination.v1.Cause
+	24, // 29: synod.coordination.v1.AttachSessionResponse.Draining.stops_within:type_name -> google.protobuf.Duration
+	0,  // 30: synod.coordination.v1.SessionService.CreateSession:input_type -> synod.coordination.v1.CreateSessionRequest
+	2,  // 31: synod.coordination.v1.SessionService.AttachSession:input_type -> synod.coordination.v1.AttachSessionRequest
+	5,  // 32: synod.coordination.v1.SessionService.GetSession:input_type -> synod.coordination.v1.GetSessionRequest
+	7,  // 33: synod.coordination.v1.SessionService.ListSessions:input_type -> synod.coordination.v1.ListSessionsRequest
+	9,  // 34: synod.coordination.v1.SessionService.CloseSession:input_type -> synod.coordination.v1.CloseSessionRequest
+	11, // 35: synod.coordination.v1.SessionService.TrimSession:input_type -> synod.coordination.v1.TrimSessionRequest
+	13, // 36: synod.coordination.v1.SessionService.ReportStuckWork:input_type -> synod.coordination.v1.ReportStuckWorkRequest
+	1,  // 37: synod.coordination.v1.SessionService.CreateSession:output_type -> synod.coordination.v1.CreateSessionResponse
+	4,  // 38: synod.coordination.v1.SessionService.AttachSession:output_type -> synod.coordination.v1.AttachSessionResponse
+	6,  // 39: synod.coordination.v1.SessionService.GetSession:output_type -> synod.coordination.v1.GetSessionResponse
+	8,  // 40: synod.coordination.v1.SessionService.ListSessions:output_type -> synod.coordination.v1.ListSessionsResponse
+	10, // 41: synod.coordination.v1.SessionService.CloseSession:output_type -> synod.coordination.v1.CloseSessionResponse
+	12, // 42: synod.coordination.v1.SessionService.TrimSession:output_type -> synod.coordination.v1.TrimSessionResponse
+	14, // 43: synod.coordination.v1.SessionService.ReportStuckWork:output_type -> synod.coordination.v1.ReportStuckWorkResponse
+	37, // [37:44] is the sub-list for method output_type
+	30, // [30:37] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_session_service_proto_init() }
@@ -1880,6 +1950,7 @@ func file_synod_coordination_v1_session_service_proto_init() {
 		(*AttachSessionResponse_StateChange_)(nil),
 		(*AttachSessionResponse_ClaimLost_)(nil),
 		(*AttachSessionResponse_Draining_)(nil),
+		(*AttachSessionResponse_Revoked_)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1887,7 +1958,7 @@ func file_synod_coordination_v1_session_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_session_service_proto_rawDesc), len(file_synod_coordination_v1_session_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

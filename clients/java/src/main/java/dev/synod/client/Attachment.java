@@ -15,6 +15,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +71,9 @@ final class Attachment {
 
         /** Reports that the session has lost a claim but still exists. */
         void lost(Owned.Key key, String namespace, long token, Loss loss);
+
+        /** Reports the tokens of the grants that the access rules no longer allow. */
+        void revoked(Set<Long> tokens);
 
         /** Reports that the session is attached again. Events of the time in between were not received. */
         void reattached();
@@ -247,6 +251,7 @@ final class Attachment {
                         notice.getNamespace(), notice.getFencingToken(),
                         Loss.of(notice.getCause(), notice.getReason()));
             }
+            case REVOKED -> listener.revoked(Set.copyOf(message.getRevoked().getTokensList()));
             case DRAINING -> {
                 listener.draining(Times.nanos(message.getDraining().getStopsWithin()));
                 if (client.link().hasOthers()) {

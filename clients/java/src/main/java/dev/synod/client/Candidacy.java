@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.ProclaimRequest;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -252,6 +253,10 @@ public final class Candidacy implements AutoCloseable {
             claim.reattached();
         }
 
+        /** The sidecar also ends the campaign, with the reason. */
+        @Override
+        public void revoked(Set<Long> tokens) {}
+
         @Override
         public void sessionEnding(Loss loss) {
             interrupt();
@@ -277,7 +282,8 @@ public final class Candidacy implements AutoCloseable {
         public void refused(CallError error) {
             CoordinationException failure = Failures.of(error, "Campaign");
             interrupt();
-            leave(new Loss(Loss.Kind.OTHER, String.valueOf(failure.getMessage())), failure);
+            leave(new Loss(error.isDenial() ? Loss.Kind.PERMISSION_DENIED : Loss.Kind.OTHER,
+                    String.valueOf(failure.getMessage())), failure);
         }
 
         @Override

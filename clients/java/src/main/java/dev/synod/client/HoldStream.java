@@ -287,7 +287,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
             }
             case ENDED -> ended(message.getEnded());
             case STOP -> Optional.ofNullable(holds.get(message.getStop().getId()))
-                    .ifPresent(hold -> hold.stop(message.getStop().getMessage()));
+                    .ifPresent(hold -> hold.stop(message.getStop()));
             case WARNING -> client.warn(message.getWarning().getMessage());
             case MESSAGE_NOT_SET -> {} // from a newer sidecar
         }
@@ -311,6 +311,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         }
         fail(hold, Failures.of(last), new Loss(switch (last.getReason()) {
             case "BROKEN" -> Loss.Kind.BROKEN;
+            case "PERMISSION_DENIED" -> Loss.Kind.PERMISSION_DENIED;
             case "SESSION_CLOSED" -> Loss.Kind.SESSION_CLOSED;
             case "SESSION_EXPIRED" -> Loss.Kind.SESSION_EXPIRED;
             default -> Loss.Kind.OTHER;

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -179,6 +180,13 @@ final class LockClaim implements Owned, ClaimOwner {
     @Override
     public void reattached() {
         claim.reattached();
+    }
+
+    @Override
+    public void revoked(Set<Long> tokens) {
+        if (grant != null && tokens.contains(grant.token)) {
+            notifyHandles(Loss.REVOKED);
+        }
     }
 
     @Override

@@ -33,12 +33,18 @@ public record Loss(Kind kind, String text) {
         /** The sidecar is newer than this client and reported an unknown reason. */
         OTHER,
         /** The shard moves to another replica. It stays held until its task has ended. */
-        MOVED
+        MOVED,
+        /**
+         * The access rules no longer allow the hold. It stays held until its work has ended, but if that
+         * takes longer than one TTL, the session expires.
+         */
+        PERMISSION_DENIED
     }
 
     static final Loss GUARANTEE_ENDED = new Loss(Kind.GUARANTEE_ENDED,
             "the session was not renewed in time, so it is no longer guaranteed");
 
+    static final Loss REVOKED = new Loss(Kind.PERMISSION_DENIED, "the access rules no longer allow it");
     static final Loss CLIENT_CLOSED = new Loss(Kind.SESSION_CLOSED, "the client was closed");
 
     static Loss of(Cause cause, String reason) {

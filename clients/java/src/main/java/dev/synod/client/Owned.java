@@ -1,6 +1,7 @@
 package dev.synod.client;
 
 import dev.synod.api.ScopedNames;
+import java.util.Set;
 
 /** A lock or a leadership that a session holds or waits for. Called on the loop. */
 interface Owned {
@@ -23,6 +24,9 @@ interface Owned {
 
     /** The session has ended, which is final. */
     void sessionEnded(Loss loss);
+
+    /** The access rules no longer allow the grants with these tokens. They stay until their work ends. */
+    void revoked(Set<Long> tokens);
 
     /** The session still exists, but has lost this claim. */
     void lost(long token, Loss loss);

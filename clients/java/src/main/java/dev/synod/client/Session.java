@@ -416,6 +416,11 @@ public final class Session {
         }
 
         @Override
+        public void revoked(Set<Long> tokens) {
+            List.copyOf(owned.values()).forEach(each -> each.revoked(tokens));
+        }
+
+        @Override
         public void reattached() {
             for (Owned each : new ArrayList<>(owned.values())) {
                 each.reattached();

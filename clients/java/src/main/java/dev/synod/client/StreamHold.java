@@ -196,14 +196,17 @@ final class StreamHold {
     }
 
     /** Handles a stop from the sidecar. Call on the loop. */
-    void stop(String why) {
+    void stop(HoldResponse.Stop stop) {
+        String why = stop.getMessage();
+        boolean isDenied = stop.getReason().equals("PERMISSION_DENIED");
         if (granted.completeExceptionally(new CoordinationException(Status.Code.ABORTED,
                 ErrorReason.ERROR_REASON_CLAIM_LOST, why))) {
             end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
         } else if (!isRun()) {
-            notifyListeners(new Loss(Loss.Kind.MOVED, why)); // the hold stays valid, however long it takes
+            // The hold stays valid until its work has ended.
+            notifyListeners(new Loss(isDenied ? Loss.Kind.PERMISSION_DENIED : Loss.Kind.MOVED, why));
         } else {
-            signal(new Loss(Loss.Kind.RELEASED, why));
+            signal(new Loss(isDenied ? Loss.Kind.PERMISSION_DENIED : Loss.Kind.RELEASED, why));
         }
     }
 

@@ -372,7 +372,7 @@ class CandidacyTest {
 
         assertThatThrownBy(() -> candidacy.ended().get(20, TimeUnit.SECONDS))
                 .hasCauseInstanceOf(CoordinationException.class);
-        assertThat(seen).containsExactly("elected 41", "deposed OTHER");
+        assertThat(seen).containsExactly("elected 41", "deposed PERMISSION_DENIED");
         assertThat(sidecar.resign.requests()).hasSize(1);
     }
 

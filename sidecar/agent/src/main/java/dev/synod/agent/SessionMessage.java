@@ -34,6 +34,6 @@ public sealed interface SessionMessage {
         }
     }
 
-    /** Somebody took a lock or a leadership from the session. */
+    /** Somebody took a lock or a leadership from the session, or the right to one from its client. */
     record ClaimLost(Opaque notice) implements SessionMessage {}
 }

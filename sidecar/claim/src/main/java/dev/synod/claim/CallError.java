@@ -76,6 +76,11 @@ public record CallError(String code, String reason, String cause, boolean maybeA
         return kind() == Kind.NEEDS_REPAIR;
     }
 
+    /** Whether the access rules do not allow the call. */
+    public boolean isDenial() {
+        return reason.equals("PERMISSION_DENIED");
+    }
+
     /** Whether only the claim of this call has ended, so that a new one may succeed. */
     public boolean isAboutOneClaim() {
         return reason.equals("CLAIM_LOST") || kind() == Kind.OTHER_KIND;

@@ -1,5 +1,6 @@
 package dev.synod.claim;
 
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -119,6 +120,13 @@ public final class KeyClaim {
     /** Deletes the key, or does not store it. */
     public void drop() {
         end(new Ending.Dropped());
+    }
+
+    /** Deletes the key if it has one of these revisions, whose keys the client may no longer have. */
+    public void revoked(Set<Long> revisions, CallError denial) {
+        if (revisions.contains(revision)) {
+            end(new Ending.Refused(denial));
+        }
     }
 
     /** Stops a claim whose session ends. This deletes nothing, and reports nothing. */

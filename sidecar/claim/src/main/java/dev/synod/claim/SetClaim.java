@@ -2,6 +2,7 @@ package dev.synod.claim;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,18 @@ public final class SetClaim {
                 }
                 part.claim.lost(ofToken);
             }
+        }
+    }
+
+    /** The client may no longer have the grants with these tokens. A granted set stays until its drop. */
+    public void revoked(Set<Long> tokens, CallError denial) {
+        if (isOver || parts.stream().noneMatch(part -> tokens.contains(part.token))) {
+            return;
+        }
+        if (isGranted) {
+            owner.unconfirmed(denial);
+        } else {
+            end(new Ending.Refused(denial));
         }
     }
 

@@ -73,6 +73,7 @@ public final class GroupClaim {
     private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
+    private @Nullable CallError denial;
     private long leavingNanos;
 
     private @Nullable LockClaim countLock;
@@ -159,6 +160,16 @@ public final class GroupClaim {
     /** Gives the shards away, and leaves the group when their blocks have ended. */
     public void leave() {
         handle(() -> leave(new Ending.Dropped()));
+    }
+
+    /** The client may no longer be a replica. It leaves, and its blocks get their signals at once. */
+    public void revoked(CallError error) {
+        handle(() -> refused(error));
+    }
+
+    /** The first error that showed that the client lacks a right; null if there was none. */
+    public @Nullable CallError denial() {
+        return denial;
     }
 
     /** Whether it has begun to leave, and takes no further shard. */
@@ -299,6 +310,9 @@ public final class GroupClaim {
 
     private void refused(CallError error) {
         refusedUntilNanos = session.nowNanos() + Timing.REFUSED_NANOS;
+        if (denial == null && error.isDenial()) {
+            denial = error;
+        }
         if (error.needsRepair()) {
             owner.warn(new Warning.Delayed(error));
             return;
@@ -533,7 +547,7 @@ public final class GroupClaim {
         @Override
         public @Nullable Signal reasonToGo(int shard, long token) {
             if (givesShardsAway()) {
-                boolean mayGo = !now.lackingSuccessor.get(shard)
+                boolean mayGo = denial != null || !now.lackingSuccessor.get(shard)
                         || alarm.hasPassed(leavingNanos + Timing.SUCCESSOR_NANOS);
                 return mayGo ? Signal.LEAVING : null;
             }

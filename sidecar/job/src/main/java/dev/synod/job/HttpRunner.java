@@ -134,6 +134,15 @@ public final class HttpRunner {
         }
     }
 
+    /** The access rules no longer allow the run. A handler that may continue keeps its lock for now. */
+    public void revoked(String why) {
+        if (phase == Phase.RUNNING && !job.settings().hasSignal()) {
+            signalLoss(why);
+        } else {
+            stopped(why);
+        }
+    }
+
     /** The hold has ended with this reason of the API, perhaps with its session. */
     public void holdEnded(String reason, String message) {
         hasHold = false;

@@ -431,6 +431,9 @@ public final class JobClaim {
                         && !isLimited();
         if (phase == Phase.RUNNING) {
             polled(null);
+            if (error.isDenial()) {
+                owner.unconfirmed(error); // the run would miss a stop
+            }
         } else if (awaitsSpace) {
             reportDelay(error);
             enter(Phase.PAUSED);

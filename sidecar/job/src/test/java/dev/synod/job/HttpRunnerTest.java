@@ -349,6 +349,19 @@ final class HttpRunnerTest {
     }
 
     @Test
+    void aRunWithoutItsRightGetsItsSignalAndKeepsItsLockUntilTheAnswer() throws InvalidJobException {
+        Pod pod = running("");
+
+        pod.runner.revoked("no right");
+        pod.pass(30);
+        assertThat(pod.isSignalled).isTrue();
+        assertThat(job.isLocked()).isTrue();
+
+        pod.answer();
+        assertThat(job.outcomes()).containsExactly(LOST);
+    }
+
+    @Test
     void aServerThatClosesTheConnectionAtTheSignalMayStillWork() throws InvalidJobException {
         Pod pod = running("");
         pod.guaranteedNanos = 0;

@@ -20,6 +20,8 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.coordination.v1.WatchLockRequest;
+import dev.synod.coordination.v1.WatchLockResponse;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -201,6 +203,28 @@ final class AllowedAgentsTest {
                 .getSessionId();
         return sessions.getSession(GetSessionRequest.newBuilder().setSessionId(id).build()).getSession()
                 .getLabelsMap();
+    }
+
+    @Test
+    void aTeamLosesTheWatchesAndLocksOfASynodNamespaceThatItNoLongerReaches() throws Exception {
+        var authority = new Certificates(folder);
+        allow("billing bills\n");
+        AgentNode agent = agent(member(authority), authority.issueToNamespace("billing", "bills"));
+        awaitReadiness(agent, READY);
+        ManagedChannel team = channel(agent);
+        AttachedSession session = WholeMember.session(team);
+        assertThat(acquires(team, session)).isTrue();
+        var watch = new Received<WatchLockResponse>();
+        LockServiceGrpc.newStub(team).watchLock(WatchLockRequest.newBuilder().setName("nightly").build(),
+                watch);
+        long token = watch.next().getState().getHolders(0).getFencingToken();
+
+        allow("billing bills billing\n");
+
+        await().atMost(Cluster.PATIENCE).until(() -> watch.any() instanceof Throwable end
+                && Status.fromThrowable(end).getCode() == Status.Code.PERMISSION_DENIED);
+        await().atMost(Cluster.PATIENCE)
+                .until(() -> session.received().next().getRevoked().getTokensList().contains(token));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * All elections with their leaders and candidates. When a leader leaves, the next one is elected by the same
@@ -112,6 +113,16 @@ final class Elections {
                 leave(election, new Claimant(session, candidate), cause);
             }
             settle(election);
+        }
+    }
+
+    /** Adds the claims of a session with wanted names, until the list has {@code limit} items. */
+    void addHoldings(long session, Predicate<String> wanted, int limit, List<Holding> found) {
+        for (SessionIndex.Belonging claim : claims.of(session)) {
+            if (found.size() < limit && wanted.test(claim.name())) {
+                found.add(new Holding(Holding.Kind.ELECTION, claim.name(), claim.owner(),
+                        tokenOf(claim.name(), new Claimant(session, claim.owner()))));
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * All locks with their holders and queues. A command that frees a lock also grants it to the next claimant.
@@ -149,6 +150,16 @@ final class Locks {
                 leave(lock, new Claimant(session, owner), cause, "");
             }
             settle(lock);
+        }
+    }
+
+    /** Adds the claims of a session with wanted names, until the list has {@code limit} items. */
+    void addHoldings(long session, Predicate<String> wanted, int limit, List<Holding> found) {
+        for (SessionIndex.Belonging claim : claims.of(session)) {
+            if (found.size() < limit && wanted.test(claim.name())) {
+                found.add(new Holding(Holding.Kind.LOCK, claim.name(), claim.owner(),
+                        tokenOf(claim.name(), new Claimant(session, claim.owner()))));
+            }
         }
     }
 

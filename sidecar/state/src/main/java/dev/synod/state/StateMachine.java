@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -423,6 +424,11 @@ public final class StateMachine {
         commands.addAll(locks.trimming(session, keptTokens));
         commands.addAll(elections.trimming(session, keptTokens));
         return List.copyOf(commands.subList(0, Math.min(limit, commands.size())));
+    }
+
+    /** The first wanted holdings of a session, without its reports of stuck work. */
+    public List<Holding> holdings(long session, BiPredicate<Holding.Kind, String> wanted, int limit) {
+        return Holding.find(locks, elections, values, session, wanted, limit);
     }
 
     /** The position of a candidate in the queue of an election, from 1; 0 if it does not wait. */

@@ -101,6 +101,23 @@ final class Values {
         return commands;
     }
 
+    /** Adds the wanted keys of a session, until the list has {@code limit} items. */
+    void addHoldings(long session, Predicate<String> wanted, int limit, List<Holding> found) {
+        List<String> keys = new ArrayList<>();
+        for (Cursor pair = versions.boundFrom(session); found.size() + keys.size() < limit && pair.exists()
+                && KeyIndex.numberAt(pair) == session; pair.next()) {
+            String key = KeyIndex.keyAt(pair).text();
+            if (!key.startsWith(KeySelection.STUCK_WORK, key.indexOf('/') + 1) && wanted.test(key)) {
+                keys.add(key);
+            }
+        }
+        for (String key : keys) {
+            for (KeyValue value : first(KeyRange.of(key), _ -> true, 1, 0)) {
+                found.add(new Holding(Holding.Kind.KEY, key, "", value.modRevision()));
+            }
+        }
+    }
+
     /** Whether the newest change is at {@code revision}. */
     boolean changedAt(long revision) {
         return newestChange == revision;

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one process and their rights. Call it on the event loop, except {@link #refresh}. */
@@ -110,6 +112,22 @@ public final class Access {
     /** Whether {@link PathRights} have an effect in this process. */
     public boolean servesPaths() {
         return servesPaths;
+    }
+
+    /** Looks for removed tokens every second, and reports them to the listeners of {@link #onChange}. */
+    public void watchTokens(ScheduledExecutorService eventLoop) {
+        if (tokens.hasFolder()) {
+            var _ = eventLoop.scheduleWithFixedDelay(() -> {
+                if (tokens.confirmRemovals()) {
+                    listeners.forEach(Runnable::run);
+                }
+            }, 1, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Whether the client is a container whose token was removed. A replaced token does not count. */
+    public boolean isRemoved(Caller caller) {
+        return tokens.isRemoved(caller);
     }
 
     /** The client with this token; null if there is none. */

@@ -8,10 +8,13 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +41,9 @@ final class Tokens {
     /** The tokens of containers, sorted by name. */
     private Map<String, Entry> containers = Map.of();
     private @Nullable Entry application;
+    /** The containers that have had a token, until {@link #confirmRemovals} has missed it twice. */
+    private final Set<String> known = ConcurrentHashMap.newKeySet();
+    private Set<String> missed = Set.of();
     private long readNanos;
     private String lastRefusal = "";
     private List<String> lastProblems = List.of();
@@ -101,6 +107,31 @@ final class Tokens {
         }
         refresh();
         return find(token);
+    }
+
+    /** Whether containers have tokens. */
+    boolean hasFolder() {
+        return folder != null;
+    }
+
+    /** Whether the client is a container that no longer has any token. */
+    boolean isRemoved(Caller caller) {
+        return folder != null && caller.proof() == Proof.TOKEN
+                && !caller.name().equals(Caller.APPLICATION_NAME) && !known.contains(caller.name());
+    }
+
+    /**
+     * Returns whether a token is missing now, and was missing at the previous call too. One look is not
+     * enough, because a file may be missing for a moment while it is replaced.
+     */
+    boolean confirmRemovals() {
+        refresh();
+        Set<String> missing = new HashSet<>(known);
+        containers.values().forEach(entry -> missing.remove(entry.caller.name()));
+        boolean hasRemoved = known.removeIf(name -> missing.contains(name) && missed.contains(name));
+        missing.retainAll(known);
+        missed = missing;
+        return hasRemoved;
     }
 
     private @Nullable Caller find(byte[] token) {
@@ -183,6 +214,7 @@ final class Tokens {
                     String.join("; ", problems));
         }
         lastProblems = problems;
+        found.values().forEach(entry -> known.add(entry.caller.name()));
         return found;
     }
 

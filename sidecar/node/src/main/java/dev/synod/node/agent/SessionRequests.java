@@ -24,7 +24,7 @@ final class SessionRequests {
     /** Members of release 0.2.0 apply the grace to a broken stream too. They limit it to the TTL. */
     private static final Duration GRACE_MAX = Durations.fromHours(1);
 
-    private record LostClaim(AttachSessionResponse.ClaimLost notice) implements Opaque {}
+    private record LostClaim(AttachSessionResponse notice) implements Opaque {}
 
     private SessionRequests() {}
 
@@ -85,7 +85,7 @@ final class SessionRequests {
                 yield new SessionMessage.StateChange(status(m.getState()),
                         Durations.toNanos(m.getGuaranteedFor()), m.getCause() == Cause.CAUSE_SESSION_CLOSED);
             }
-            case CLAIM_LOST -> new SessionMessage.ClaimLost(new LostClaim(response.getClaimLost()));
+            case CLAIM_LOST, REVOKED -> new SessionMessage.ClaimLost(new LostClaim(response));
             case DRAINING, MESSAGE_NOT_SET -> null;
         };
     }
@@ -107,7 +107,8 @@ final class SessionRequests {
                     change.setCause(m.closed() ? Cause.CAUSE_SESSION_CLOSED : Cause.CAUSE_SESSION_EXPIRED);
                 }
             }
-            case SessionMessage.ClaimLost m -> response.setClaimLost(((LostClaim) m.notice()).notice());
+            case SessionMessage.ClaimLost m ->
+                    response.mergeFrom(((LostClaim) m.notice()).notice()).setRevision(revision);
         }
         return response.build();
     }

@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.LockMode;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The hold of a lock or a leadership: passes the client's messages to a {@link Claim}, and answers them. */
@@ -20,7 +21,6 @@ final class ClaimHold extends Hold implements ClaimOwner {
     private long token;
     private boolean isOver;
     private boolean isDropped;
-    private boolean isSignalled;
 
     ClaimHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner) {
         super(stream, client, request, owner);
@@ -47,6 +47,13 @@ final class ClaimHold extends Hold implements ClaimOwner {
             lose(notice.getCause(), notice.getReason());
         } else {
             claim.lost(notice.getFencingToken());
+        }
+    }
+
+    @Override
+    void revoked(Set<Long> tokens, CallError denial) {
+        if (tokens.contains(token) && !isOver) {
+            stopWork(denial);
         }
     }
 
@@ -95,12 +102,8 @@ final class ClaimHold extends Hold implements ClaimOwner {
     /** The client keeps the leadership until it has ended its work, and drops the hold. */
     @Override
     public void resignRequested() {
-        if (!isSignalled && !isOver) {
-            isSignalled = true;
-            stream.send(HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder()
-                    .setId(request.getId()).setReason("MOVED")
-                    .setMessage(
-                            subject() + " moves, because this pod has left its workload or lost a label")));
+        if (!isOver) {
+            sendStop("MOVED", subject() + " moves, because this pod has left its workload or lost a label");
         }
     }
 
@@ -117,7 +120,7 @@ final class ClaimHold extends Hold implements ClaimOwner {
     @Override
     public void refused(CallError error) {
         if (token != 0) {
-            stream.fail(exception(error)); // the client may rely on the grant without having read its end
+            stopWork(error);
         } else if (error.reason().equals("LOCK_WAIT_TIMEOUT")) {
             busy();
         } else {

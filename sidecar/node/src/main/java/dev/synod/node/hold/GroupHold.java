@@ -37,6 +37,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -53,6 +54,8 @@ final class GroupHold extends Hold implements GroupOwner {
     private final Map<Integer, ShardHold> blocks = new HashMap<>();
     private Turns.@Nullable Turn turn;
     private int reserved;
+    /** The revision of its key, which needs the same rights as its locks, and also the right to write. */
+    private long keyRevision;
     private Runnable leaveProbe = () -> {};
     /** The notice that is being passed to the claim. */
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
@@ -128,6 +131,13 @@ final class GroupHold extends Hold implements GroupOwner {
     }
 
     @Override
+    void revoked(Set<Long> tokens, CallError denial) {
+        if (tokens.contains(keyRevision)) {
+            claim.revoked(denial);
+        }
+    }
+
+    @Override
     void reattached() {
         claim.reattached();
     }
@@ -164,8 +174,10 @@ final class GroupHold extends Hold implements GroupOwner {
         var put = PutValueRequest.newBuilder().setNamespace(session.namespace()).setSessionId(session.id())
                 .setRequest(id).setKey(key).setValue(ByteString.copyFrom(record.array()))
                 .setBoundSessionId(session.id());
-        return call(ValueServiceGrpc.getPutValueMethod(), put.build(), false,
-                response -> stored.accept(response.getRevision()), thrown);
+        return call(ValueServiceGrpc.getPutValueMethod(), put.build(), false, response -> {
+            keyRevision = response.getRevision();
+            stored.accept(keyRevision);
+        }, thrown);
     }
 
     @Override
@@ -239,8 +251,11 @@ final class GroupHold extends Hold implements GroupOwner {
     @Override
     public void signalled(int shard, Signal signal) {
         ShardHold hold = blocks.get(shard);
-        if (hold != null) {
-            hold.signal(subject(shard) + switch (signal) {
+        CallError denial = claim.denial();
+        if (hold != null && denial != null) {
+            hold.stopWork(denial);
+        } else if (hold != null) {
+            hold.sendStop("MOVED", subject(shard) + switch (signal) {
                 case BALANCE -> " moves to another replica";
                 case LEAVING -> " moves, because this replica leaves the group";
                 case OTHER_COUNT -> " ends, because most ready replicas ask for another number of shards";
@@ -263,7 +278,11 @@ final class GroupHold extends Hold implements GroupOwner {
     /** The client may rely on the grant without having read its end. */
     @Override
     public void unconfirmed(CallError error) {
-        stream.fail(exception(error));
+        if (error.isDenial()) {
+            claim.revoked(error);
+        } else {
+            stream.fail(exception(error));
+        }
     }
 
     @Override

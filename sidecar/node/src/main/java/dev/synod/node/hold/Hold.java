@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.HoldRequest;
+import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.rpc.Errors;
@@ -20,6 +21,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ abstract sealed class Hold implements ClaimCalls.Transport
     final LocalClient client;
     final HoldRequest.Hold request;
     private boolean hasCalled;
+    private boolean isSignalled;
 
     Hold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner) {
         this.stream = stream;
@@ -71,6 +74,9 @@ abstract sealed class Hold implements ClaimCalls.Transport
 
     abstract void noticed(AttachSessionResponse.ClaimLost notice);
 
+    /** The client may no longer have the grants and keys with these tokens. This may be reported again. */
+    abstract void revoked(Set<Long> tokens, CallError denial);
+
     abstract void reattached();
 
     /** The stream has ended. This releases nothing. */
@@ -83,6 +89,27 @@ abstract sealed class Hold implements ClaimCalls.Transport
         return request.hasWait() && wait.getSeconds() < WAIT_SECONDS_MAX
                 ? TimeUnit.SECONDS.toNanos(wait.getSeconds()) + wait.getNanos()
                 : Claim.UNLIMITED;
+    }
+
+    /** Asks the client to end its work and then to drop the hold, unless it has been asked before. */
+    final void sendStop(String reason, String message) {
+        if (!isSignalled) {
+            isSignalled = true;
+            stream.send(HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder()
+                    .setId(request.getId()).setReason(reason).setMessage(message)));
+        }
+    }
+
+    /**
+     * Handles an error about a grant, which must stay: the client may rely on it without having read its end.
+     * A missing right ends only the work of this hold, and any other error ends the stream.
+     */
+    final void stopWork(CallError error) {
+        if (error.isDenial()) {
+            sendStop(error.reason(), String.valueOf(exception(error).getStatus().getDescription()));
+        } else {
+            stream.fail(exception(error));
+        }
     }
 
     final void sendEnd(StatusRuntimeException error) {

@@ -20,6 +20,7 @@ import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
 import dev.synod.node.rpc.Uncaught;
 import io.grpc.StatusRuntimeException;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +199,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
             case ATTACHED -> attached(message.getAttached());
             case HEARTBEAT_REPLY -> pong(message.getHeartbeatReply());
             case CLAIM_LOST -> stream.lost(message.getClaimLost());
+            case REVOKED -> stream.revoked(Set.copyOf(message.getRevoked().getTokensList()));
             case DRAINING -> stream.fail(Errors.draining());
             // The client counts its guarantee itself, and the last state is followed by the end of the call.
             case STATE_CHANGE, MESSAGE_NOT_SET -> {}

@@ -3,7 +3,9 @@ package dev.synod.node.hold;
 import com.google.protobuf.Duration;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.util.Durations;
+import dev.synod.api.ClaimCalls;
 import dev.synod.api.ScopedNames;
+import dev.synod.claim.CallError;
 import dev.synod.claim.PodStanding;
 import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
@@ -34,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -462,6 +465,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                 hold.noticed(notice);
             }
         }
+    }
+
+    void revoked(Set<Long> tokens) {
+        CallError denial = ClaimCalls.error(Errors.permissionDenied(
+                "the access rules no longer allow this hold; synodctl whoami shows what they allow"));
+        List.copyOf(byOwner.values()).forEach(hold -> hold.revoked(tokens, denial));
     }
 
     void reattached() {

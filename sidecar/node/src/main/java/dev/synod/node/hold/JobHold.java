@@ -28,6 +28,7 @@ import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -35,7 +36,8 @@ import java.util.function.Consumer;
 final class JobHold extends Hold implements JobOwner {
     private final JobClaim claim;
     private AttachSessionResponse.ClaimLost loss = AttachSessionResponse.ClaimLost.getDefaultInstance();
-    private boolean hasStarted;
+    /** The token of its run; 0 until the run has started. */
+    private long runToken;
 
     JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
             JobSettings settings) {
@@ -104,6 +106,13 @@ final class JobHold extends Hold implements JobOwner {
     void noticed(AttachSessionResponse.ClaimLost notice) {
         loss = notice;
         claim.lost(notice.getFencingToken());
+    }
+
+    @Override
+    void revoked(Set<Long> tokens, CallError denial) {
+        if (tokens.contains(runToken)) {
+            unconfirmed(denial);
+        }
     }
 
     @Override
@@ -189,7 +198,7 @@ final class JobHold extends Hold implements JobOwner {
     @Override
     public void started(Run run) {
         stream.service().standing().started(name());
-        hasStarted = true;
+        runToken = run.token();
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getGrantedBuilder().setId(request.getId()).setFencingToken(run.token())
                 .setPlanned(Timestamp.newBuilder().setSeconds(run.planned())).setAttempt(run.attempt())
@@ -200,24 +209,25 @@ final class JobHold extends Hold implements JobOwner {
     @Override
     public void signalled(Signal signal, String why) {
         if (request.getJobControl()) {
-            stream.send(
-                    HoldResponse.newBuilder().setStop(HoldResponse.Stop.newBuilder().setId(request.getId())
-                            .setReason(signal.name()).setMessage(why)));
+            sendStop(signal.name(), why);
         }
     }
 
     @Override
     public void delayed(CallError error) {
-        String message = hasStarted ? """
+        String message = runToken != 0 ? """
                 the outcome of a run cannot be stored yet (%s); keep this process running until the cluster \
                 has space, or the run counts as lost""" : "no run can start until the cluster has space (%s)";
         warn(message.formatted(error.reason()));
     }
 
-    /** The client may rely on the grant without having read its end. */
     @Override
     public void unconfirmed(CallError error) {
-        stream.fail(exception(error));
+        if (request.getJobControl()) {
+            stopWork(error);
+        } else {
+            stream.fail(exception(error)); // the client does not know stop
+        }
     }
 
     @Override

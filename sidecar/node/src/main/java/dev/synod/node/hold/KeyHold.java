@@ -19,6 +19,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,11 @@ final class KeyHold extends Hold implements KeyClaim.Owner {
 
     @Override
     void noticed(AttachSessionResponse.ClaimLost notice) {}
+
+    @Override
+    void revoked(Set<Long> tokens, CallError denial) {
+        claim.revoked(tokens, denial);
+    }
 
     @Override
     void reattached() {}

@@ -19,6 +19,7 @@ import dev.synod.state.Reply;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The hold of a set of locks. It makes the calls of a {@link SetClaim}, and reports its events. */
@@ -76,6 +77,11 @@ final class LockSetHold extends Hold implements SetClaim.Owner {
     }
 
     @Override
+    void revoked(Set<Long> tokens, CallError denial) {
+        claim.revoked(tokens, denial);
+    }
+
+    @Override
     void reattached() {
         claim.reattached();
     }
@@ -107,16 +113,13 @@ final class LockSetHold extends Hold implements SetClaim.Owner {
     @Override
     public void lost(SetClaim.Loss loss) {
         String reason = reason(ClaimCalls.cause(loss.cause()));
-        HoldResponse.Builder response = HoldResponse.newBuilder();
-        response.getStopBuilder().setId(request.getId()).setReason(reason).setMessage(
-                "the lock %s was lost (%s)".formatted(loss.name(),
-                        loss.text().isEmpty() ? reason : reason + ": " + loss.text()));
-        stream.send(response);
+        sendStop(reason, "the lock %s was lost (%s)".formatted(loss.name(),
+                loss.text().isEmpty() ? reason : reason + ": " + loss.text()));
     }
 
     @Override
     public void unconfirmed(CallError error) {
-        stream.fail(exception(error));
+        stopWork(error);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.synod.node.hold;
 
+import dev.synod.claim.CallError;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.HoldRequest;
@@ -9,6 +10,7 @@ import dev.synod.job.Report;
 import dev.synod.job.Run;
 import dev.synod.node.rpc.LocalClient;
 import io.grpc.Status;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,9 @@ final class ShardHold extends Hold {
     void noticed(AttachSessionResponse.ClaimLost notice) {}
 
     @Override
+    void revoked(Set<Long> tokens, CallError denial) {}
+
+    @Override
     void reattached() {}
 
     @Override
@@ -66,11 +71,6 @@ final class ShardHold extends Hold {
         response.getGrantedBuilder().setId(request.getId()).setFencingToken(token).setShard(shard)
                 .setLock(lock);
         stream.send(response);
-    }
-
-    void signal(String why) {
-        stream.send(HoldResponse.newBuilder().setStop(
-                HoldResponse.Stop.newBuilder().setId(request.getId()).setReason("MOVED").setMessage(why)));
     }
 
     void lose(String subject, Cause cause, String text) {

@@ -135,7 +135,13 @@ final class JobRunner implements RunnerHost {
                 grant = message.getGranted();
                 rules.granted(grant.getFencingToken());
             }
-            case STOP -> rules.stopped(message.getStop().getMessage());
+            case STOP -> {
+                if (message.getStop().getReason().equals("PERMISSION_DENIED")) {
+                    rules.revoked(message.getStop().getMessage());
+                } else {
+                    rules.stopped(message.getStop().getMessage());
+                }
+            }
             case WARNING -> warn(message.getWarning().getMessage());
             case ENDED -> rules.holdEnded(message.getEnded().getReason(), message.getEnded().getMessage());
             case OPENED, PONG, MESSAGE_NOT_SET -> {}

@@ -1,6 +1,8 @@
 package dev.synod.node.rpc;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
@@ -18,6 +20,8 @@ final class Authorization {
     private @Nullable String auditedNames;
     /** Whether the call was accepted here. A later refusal must then still be logged. */
     private boolean isLetIn;
+    /** The request, while the call can be checked again. */
+    private @Nullable Message kept;
 
     Authorization(Caller caller, CallCheck check, AuditLog audit, RefusedCalls refused) {
         this.caller = caller;
@@ -56,6 +60,46 @@ final class Authorization {
         return null;
     }
 
+    /** Whether {@link #denial} would accept this request. It logs nothing. */
+    boolean accepts(Message request) {
+        return check.denial(caller, request) == null || check.onlyAudits();
+    }
+
+    /** Keeps an accepted request for {@link #revocation}, until the call ends. */
+    void keep(Object message, CallKind kind) {
+        if (message instanceof Message request && kind.endsWithItsRight()) {
+            // The request of a stream counts against no limit after the first answer.
+            kept = kind.isWatch() ? namesOf(request) : request;
+        }
+    }
+
+    /** The request without values and unknown fields. Its handler limits the length of the other fields. */
+    private static Message namesOf(Message request) {
+        Message.Builder names = request.newBuilderForType();
+        request.getAllFields().forEach((field, value) -> {
+            if (value instanceof Message part) {
+                names.setField(field, namesOf(part));
+            } else if (!(value instanceof ByteString)) {
+                names.setField(field, value);
+            }
+        });
+        return names.build();
+    }
+
+    /**
+     * The reason why the call may not continue; null if it may.
+     *
+     * @param logsAudit whether to log a call that continues only because the rules are not enforced
+     */
+    @Nullable
+    StatusRuntimeException revocation(Access access, boolean logsAudit) {
+        if (access.isRemoved(caller)) {
+            return Errors.permissionDenied(
+                    "the token of the client %s was removed".formatted(caller.shownName()));
+        }
+        return kept == null || !logsAudit && accepts(kept) ? null : denial(kept);
+    }
+
     /**
      * Logs the end of a call; only the first end counts. An accepted call can still be refused, for example
      * because its client has not proved that the session is its own.
@@ -68,6 +112,7 @@ final class Authorization {
             audit.refused(caller.shownName(), check.method(), "", status.getCode().name());
         }
         auditedNames = null;
+        kept = null;
         isLetIn = false;
     }
 }

@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +61,7 @@ final class CallAdmission {
     private final SharedLimit agents;
     /** The call that is being handled. */
     private @Nullable OpenCall<?, ?> current;
+    private BiPredicate<Caller, DeleteValueRequest> ownKeys = (caller, deletion) -> false;
     private boolean draining;
     private boolean looking;
 
@@ -81,6 +84,8 @@ final class CallAdmission {
         this.held = new SharedLimit(limits.heldBytesMax());
         this.applications = new SharedLimit(limits.connectionsMax());
         this.agents = new SharedLimit(limits.agentsMax());
+        RightsReview.<OpenCall<?, ?>>afterChanges(access, eventLoop, () -> open, OpenCall::checkRights);
+        access.watchTokens(eventLoop);
     }
 
     /** The connection of a call that has not been accepted yet. */
@@ -169,6 +174,24 @@ final class CallAdmission {
     Turns.Turn turn(List<Object> client, String namespace) {
         return turns.of(List.of(client.getFirst(), namespace.isEmpty() ? "default" : namespace,
                 client.subList(1, client.size())));
+    }
+
+    Access access() {
+        return access;
+    }
+
+    /** See {@link CommonApi#allowDeletions}. */
+    void allowDeletions(BiPredicate<Caller, DeleteValueRequest> ofOwnKeys) {
+        ownKeys = ofOwnKeys;
+    }
+
+    boolean deletesOwnKey(Caller caller, DeleteValueRequest deletion) {
+        return ownKeys.test(caller, deletion);
+    }
+
+    /** Runs a task after the current one. */
+    void later(Runnable task) {
+        var _ = Uncaught.after(eventLoop, 0, task);
     }
 
     RefusedCalls refused() {

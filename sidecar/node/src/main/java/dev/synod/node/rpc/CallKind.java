@@ -40,6 +40,11 @@ public enum CallKind {
         return this == SESSION || this == CALLS || this == ACQUIRE || isWatch();
     }
 
+    /** Whether it is checked again while it is open. Other calls may have taken effect, or carry calls. */
+    boolean endsWithItsRight() {
+        return isWatch() || isRead() || this == ACQUIRE || this == SESSION;
+    }
+
     /** Whether its answers count against the budget for answers. */
     boolean usesBudget() {
         return this != SESSION && this != CALLS && this != CAMPAIGN && this != RELEASE;

@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import dev.synod.claim.PodStanding;
+import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.Caller;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,11 @@ public final class CommonApi {
     /** The clients and their rights, for front ends whose requests are no calls of this API. */
     public Access access() {
         return access;
+    }
+
+    /** Accepts the deletions that the access rules deny if {@code ofOwnKeys} is true for them. */
+    public void allowDeletions(BiPredicate<Caller, DeleteValueRequest> ofOwnKeys) {
+        gate.allowDeletions(ofOwnKeys);
     }
 
     /** The standing of the pod of this sidecar. Use it on the event loop. */

@@ -474,7 +474,7 @@ public final class Errors {
     }
 
     /** The client does not have a required right, which {@code text} names. */
-    static StatusRuntimeException permissionDenied(String text) {
+    public static StatusRuntimeException permissionDenied(String text) {
         return new Problem(
                 new Row(Status.Code.PERMISSION_DENIED, ErrorReason.ERROR_REASON_PERMISSION_DENIED), text)
                 .raise();

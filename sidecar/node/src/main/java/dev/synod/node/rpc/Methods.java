@@ -150,12 +150,10 @@ public final class Methods {
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(LockServiceGrpc.getCancelAcquireMethod(), CancelAcquireRequest.class,
                     RELEASE, BY_REQUEST_ID,
-                    "`hold` for the lock",
-                    (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
+                    "a known name", (request, needs) -> {}),
             method(LockServiceGrpc.getReleaseLockMethod(), ReleaseLockRequest.class,
                     RELEASE, BY_REQUEST_ID,
-                    "`hold` for the lock",
-                    (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
+                    "a known name", (request, needs) -> {}),
             method(LockServiceGrpc.getGetLockMethod(), GetLockRequest.class,
                     CallKind.READ, READS,
                     "`read` for the lock",
@@ -188,9 +186,11 @@ public final class Methods {
                     (request, needs) -> needs.name(HOLD, request.getNamespace(), request.getName())),
             method(ElectionServiceGrpc.getResignMethod(), ResignRequest.class,
                     RELEASE, BY_REQUEST_ID,
-                    "`hold` for the election; with `force`: `break` instead",
-                    (request, needs) -> needs.name(request.getForce() ? BREAK : HOLD, request.getNamespace(),
-                            request.getName())),
+                    "a known name; with `force`: `break` for the election", (request, needs) -> {
+                        if (request.getForce()) {
+                            needs.name(BREAK, request.getNamespace(), request.getName());
+                        }
+                    }),
             method(ElectionServiceGrpc.getGetLeaderMethod(), GetLeaderRequest.class,
                     CallKind.READ, READS,
                     "`read` for the election",

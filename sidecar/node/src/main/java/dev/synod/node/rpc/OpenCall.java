@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.core.ByteBudget;
@@ -78,6 +79,8 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     private boolean closed;
     private boolean over;
     private boolean gaveUp;
+    /** Whether the call has lost its right, and ends in the next task of the event loop. */
+    private boolean isRevoked;
 
     /** A waiting answer, and the status with which the call ends after it. */
     private static final class Kept<R> {
@@ -170,9 +173,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
             delegate().setOnReadyThreshold(READY_BYTES);
         }
         delivered = PartialRequests.onRefused(getMethodDescriptor().getType(), client, this::giveUp);
-        Context own = kind == CallKind.IDENTITY ? Callers.context(authorization.caller()) : Context.current();
+        boolean needsCaller = kind == CallKind.IDENTITY || kind == CallKind.SESSION;
+        Context own = needsCaller ? Callers.context(authorization.caller()) : Context.current();
         restart = () -> listener = Contexts.interceptCall(own, this, headers, handler);
-        if (kind == CallKind.IDENTITY) {
+        if (needsCaller) {
             run(restart);
         } else {
             run(() -> listener = handler.startCall(this, headers)); // gRPC runs it in this context already
@@ -202,6 +206,45 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         }
     }
 
+    // ---- rights -------------------------------------------------------------------------------------------
+
+    /** Ends the call if it has lost its right. A grant that waits for memory is still sent. */
+    void checkRights() {
+        if (kind.endsWithItsRight() && !closed && !over && !isRevoked && kept == null) {
+            StatusRuntimeException denial = authorization.revocation(gate.access(), true);
+            if (denial != null) {
+                giveUp(denial);
+            }
+        }
+    }
+
+    /**
+     * Whether a message may be sent. {@link #checkRights} reaches a call only some time after a change, and
+     * nothing that was written meanwhile may be shown.
+     */
+    private boolean mayShow() {
+        if (!isRevoked && (kind.isWatch() || kind.isRead())) {
+            StatusRuntimeException denial = authorization.revocation(gate.access(), false);
+            if (denial != null) {
+                isRevoked = true;
+                gate.later(() -> giveUp(denial)); // the member may be the sender, and must not be entered
+            }
+        }
+        return !isRevoked;
+    }
+
+    private @Nullable StatusRuntimeException denial(Q message) {
+        if (over || message instanceof DeleteValueRequest deletion && !authorization.accepts(deletion)
+                && gate.deletesOwnKey(authorization.caller(), deletion)) {
+            return null;
+        }
+        StatusRuntimeException denial = authorization.denial(message);
+        if (denial == null) {
+            authorization.keep(message, kind);
+        }
+        return denial;
+    }
+
     // ---- answers ------------------------------------------------------------------------------------------
 
     @Override
@@ -214,7 +257,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
 
     @Override
     public void sendMessage(R message) {
-        if (closed || again) {
+        if (closed || again || !mayShow()) {
             return;
         }
         if (!kind.usesBudget()) {
@@ -318,7 +361,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
 
     @Override
     public boolean isReady() {
-        if (!super.isReady() || closed) {
+        if (!super.isReady() || closed || isRevoked) {
             return false;
         }
         if (!kind.usesBudget() || isUnary() || answers.has(connection.share(), ByteBudget.UNKNOWN)) {
@@ -332,7 +375,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
 
     @Override
     public void close(Status status, Metadata trailers) {
-        if (closed || again) {
+        if (closed || again || isRevoked) {
             return;
         }
         if (kept != null) {
@@ -463,7 +506,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         @Override
         public void onMessage(Q message) {
             delivered.run();
-            StatusRuntimeException denial = over ? null : authorization.denial(message);
+            StatusRuntimeException denial = denial(message);
             if (denial != null) {
                 giveUp(denial);
                 return;

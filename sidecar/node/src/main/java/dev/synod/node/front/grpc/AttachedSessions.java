@@ -4,15 +4,19 @@ import dev.synod.bytes.Bytes;
 import dev.synod.member.Answer;
 import dev.synod.member.Member;
 import dev.synod.member.SessionStatus;
+import dev.synod.node.access.Caller;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.CallDeadline;
+import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Linger;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Presence;
+import dev.synod.node.rpc.RightsReview;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
+import io.grpc.StatusRuntimeException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions that are attached to this process. If the client of a session has left ({@link Presence}), the
@@ -44,6 +49,7 @@ final class AttachedSessions implements LocalSessions {
     private final Coordinator coordinator;
     private final UnaryCalls calls;
     private final Linger linger;
+    private final Revocations revocations;
     private final ScheduledExecutorService eventLoop;
     private final Map<Long, Attachment> bySession = new HashMap<>();
     /** The same sessions by {@link Attachment#id}. */
@@ -53,12 +59,19 @@ final class AttachedSessions implements LocalSessions {
     private long ledUntilNanos = System.nanoTime();
     private boolean ending;
 
-    AttachedSessions(Coordinator coordinator, UnaryCalls calls, Linger linger,
+    AttachedSessions(Coordinator coordinator, UnaryCalls calls, CommonApi api,
             ScheduledExecutorService eventLoop) {
         this.coordinator = coordinator;
         this.calls = calls;
-        this.linger = linger;
+        this.linger = api.linger();
         this.eventLoop = eventLoop;
+        this.revocations = new Revocations(this, coordinator, api, eventLoop);
+        RightsReview.afterChanges(api.access(), eventLoop, bySession::values, attachment -> {
+            if (attachment.hasStream()) { // other sessions are not renewed
+                revocations.check(attachment);
+            }
+        });
+        api.allowDeletions(revocations::deletesOwnKey);
     }
 
     @Override
@@ -73,6 +86,12 @@ final class AttachedSessions implements LocalSessions {
     long numberOf(long id) {
         Attachment attachment = byId.get(id);
         return attachment == null ? 0 : attachment.session;
+    }
+
+    /** The attachment of a session; null if it is not attached here. */
+    @Nullable
+    Attachment find(long session) {
+        return bySession.get(session);
     }
 
     int count() {
@@ -95,7 +114,11 @@ final class AttachedSessions implements LocalSessions {
      * this needs no command.
      */
     CompletableFuture<Attachment> attach(Command.AttachSession command, Duration grace,
-            SessionKeyFilter client) {
+            SessionKeyFilter client, Caller caller) {
+        StatusRuntimeException refusal = revocations.refusal(command, caller);
+        if (refusal != null) {
+            throw refusal;
+        }
         Attachment opened = bySession.get(command.session());
         if (opened != null && !opened.hasStream() && isEqual(opened.secretHash, command.secretHash())) {
             ofHttp.remove(opened);
@@ -104,9 +127,16 @@ final class AttachedSessions implements LocalSessions {
             opened.application = client.application();
             opened.grace = atMostTtl(grace, opened);
             opened.connection.add(opened);
+            opened.caller = caller;
+            revocations.check(opened);
             return CompletableFuture.completedFuture(opened);
         }
-        return begin(command, new Attachment(this, command.secretHash(), grace, client));
+        var attachment = new Attachment(this, command.secretHash(), grace, client);
+        attachment.caller = caller;
+        return begin(command, attachment).thenApply(attached -> {
+            revocations.attached(attached);
+            return attached;
+        });
     }
 
     private static boolean isEqual(Bytes one, Bytes other) {

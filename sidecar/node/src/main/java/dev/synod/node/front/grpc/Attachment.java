@@ -3,6 +3,7 @@ package dev.synod.node.front.grpc;
 import dev.synod.bytes.Bytes;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.SessionStatus;
+import dev.synod.node.access.Caller;
 import dev.synod.node.rpc.Connection;
 import dev.synod.node.rpc.SessionKeyFilter;
 import java.time.Duration;
@@ -28,6 +29,8 @@ final class Attachment implements Connection.Session {
     long generation;
     int ttlMillis;
 
+    /** The client whose stream renews it. Its rights decide what the session may keep. */
+    Caller caller = Caller.UNKNOWN;
     Connection connection;
     Duration grace;
     SessionStatus status = SessionStatus.ACTIVE;

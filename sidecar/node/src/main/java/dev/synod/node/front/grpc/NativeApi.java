@@ -43,7 +43,7 @@ public final class NativeApi implements ServedApi {
         this.common = new CommonApi(settings, ready, eventLoop);
         this.calls = new UnaryCalls(coordinator, settings.unaryTimeout(), this::attached, common::keyFilter,
                 common::turn);
-        this.attachments = new AttachedSessions(coordinator, calls, common.linger(), eventLoop);
+        this.attachments = new AttachedSessions(coordinator, calls, common, eventLoop);
         Backlog backlog = common.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
         all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());

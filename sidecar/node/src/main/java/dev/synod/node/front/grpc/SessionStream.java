@@ -11,9 +11,11 @@ import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.SessionStatus;
+import dev.synod.node.access.Caller;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.Coordinator.Standing;
 import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.Callers;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Presence;
@@ -22,6 +24,7 @@ import dev.synod.state.Command;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private final Feed<AttachSessionResponse> feed;
     private final OrderedSteps steps = new OrderedSteps();
     private final Presence presence;
+    private final Caller caller = Callers.current();
     private @Nullable Attachment attachment;
     private boolean attaching;
     private boolean gone;
@@ -97,7 +101,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
                 throw Errors.sessionEnded();
             }
             var command = new Command.AttachSession(session, Secrets.hash(attach.getSecret()));
-            return attachments.attach(fields.checked(command), grace, fields.keyFilter());
+            return attachments.attach(fields.checked(command), grace, fields.keyFilter(), caller);
         });
         Uncaught.whenDone(attached, (done, error) -> {
             if (error != null || done == null) {
@@ -184,6 +188,13 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
                 .setFencingToken(notice.token())
                 .setCause(Views.cause(notice.cause()))
                 .setReason(notice.reason());
+        say(response);
+    }
+
+    /** Reports the tokens of the grants and keys that the client may no longer have. */
+    void revoked(List<Long> tokens) {
+        AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
+        response.getRevokedBuilder().addAllTokens(tokens);
         say(response);
     }
 

@@ -106,6 +106,8 @@ class HttpAccessTest {
         }
         assertThat(open).containsExactlyInAnyOrder("SessionService/CreateSession",
                 "SessionService/CloseSession", "SessionService/TrimSession",
+                "LockService/CancelAcquire", "LockService/ReleaseLock", // which need the key of the session
+                "ElectionService/Resign",
                 "AccessService/WhoAmI", "AccessService/CheckAccess",
                 "OverviewService/GetOverview", // which shows only what the client may read
                 "SessionService/ReportStuckWork", // which has no fences, so it is invalid
