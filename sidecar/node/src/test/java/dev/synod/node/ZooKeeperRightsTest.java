@@ -254,7 +254,7 @@ final class ZooKeeperRightsTest {
     }
 
     @Test
-    void watchesReportOnlyWhatTheCurrentRulesAllowAlsoAfterAReconnection() throws Exception {
+    void aWatchThatIsNoLongerAllowedEndsItsSession() throws Exception {
         createOwnNode();
         assertRefused(() -> team.addWatch("/", watcher, AddWatchMode.PERSISTENT_RECURSIVE),
                 () -> team.addWatch("/teams", watcher, AddWatchMode.PERSISTENT),
@@ -268,19 +268,57 @@ final class ZooKeeperRightsTest {
         assertThat(nextEvent()).isEqualTo("NodeDataChanged /secret");
 
         write(RULES);
+        await().atMost(Cluster.PATIENCE).until(() -> !team.getState().isAlive());
+        assertThat(events).isEmpty();
+
+        team = connect(teamPort, "of-billing");
+        assertThat(team.getData("/shared", false, null)).containsExactly(1);
+    }
+
+    @Test
+    void aWatchOfChildrenReportsNothingToAClientThatMayOnlySeeTheNode() throws Exception {
+        createOwnNode();
+        write(RULES + "TEAM read path:/");
+        awaitTeamReads("/secret", true);
+        team.getChildren("/teams", watcher);
+        write(RULES);
         awaitTeamReads("/secret", false);
-        admin.setData("/secret/child", null, -1);
+
         admin.create("/teams/other", null, OPEN, PERSISTENT);
+
+        await().atMost(Cluster.PATIENCE).until(() -> !team.getState().isAlive());
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aSessionThatIsStillAllowedOutlastsNewRulesAndAReconnection() throws Exception {
+        createOwnNode();
+        team.create("/teams/billing/mine", null, OPEN, EPHEMERAL);
+        team.addWatch("/shared", watcher, AddWatchMode.PERSISTENT);
+
+        write(RULES + "TEAM read path:/secret");
+        awaitTeamReads("/secret", true);
+        team.getTestable().closeSocket();
+        awaitTeamReads("/teams/billing/mine", true);
+
         admin.setData("/shared", null, -1);
         assertThat(nextEvent()).isEqualTo("NodeDataChanged /shared");
+    }
 
-        // The client sets all its watches again, and that of /secret/child has missed a change.
-        team.getTestable().closeSocket();
-        awaitTeamReads("/teams/billing", true);
-        admin.setData("/secret", null, -1);
-        admin.delete("/teams/other", -1);
-        admin.setData("/teams/billing", null, -1);
-        assertThat(nextEvent()).isEqualTo("NodeDataChanged /teams/billing");
+    @Test
+    void anEphemeralNodeEndsWithItsRightAfterItsClientHasLearnedOfThat() throws Exception {
+        createOwnNode();
+        var states = new LinkedBlockingQueue<Watcher.Event.KeeperState>();
+        ZooKeeper holder = open(new ZooKeeper("127.0.0.1:" + teamPort, 10_000,
+                event -> states.add(event.getState())));
+        holder.addAuthInfo("token", "of-billing".getBytes(StandardCharsets.UTF_8));
+        holder.create("/teams/billing/lock", null, OPEN, EPHEMERAL);
+
+        write(RULES.replace("read,write", "read"));
+
+        await().atMost(Cluster.PATIENCE).until(() -> admin.exists("/teams/billing/lock", false) == null);
+        assertThat(states).contains(Watcher.Event.KeeperState.Disconnected);
+        await().atMost(Cluster.PATIENCE).until(() -> states.contains(Watcher.Event.KeeperState.Expired));
     }
 
     @Test

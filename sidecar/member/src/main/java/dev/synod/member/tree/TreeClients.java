@@ -150,6 +150,11 @@ final class TreeClients implements TreeWatches.Listener {
         return paths;
     }
 
+    Set<String> watchedPaths(long session) {
+        Connection connection = bySession.get(session);
+        return connection == null ? Set.of() : watches.paths(connection.id);
+    }
+
     long nextDeadlineNanos() {
         if (connections.isEmpty()) {
             return Long.MAX_VALUE;

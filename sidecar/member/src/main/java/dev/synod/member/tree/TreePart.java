@@ -39,6 +39,11 @@ public final class TreePart extends Part {
         return clients.watchedPaths();
     }
 
+    /** The same for one session. */
+    public Set<String> watchedPaths(long session) {
+        return clients.watchedPaths(session);
+    }
+
     @Override
     public void take(MemberEvent.OfPart event) {
         if (event instanceof TreeInput input) {

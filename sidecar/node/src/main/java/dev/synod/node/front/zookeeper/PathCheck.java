@@ -1,7 +1,9 @@
 package dev.synod.node.front.zookeeper;
 
+import dev.synod.member.Member;
 import dev.synod.member.tree.TreeAnswer;
 import dev.synod.member.tree.TreeOutput;
+import dev.synod.member.tree.TreePart;
 import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLog;
@@ -14,6 +16,7 @@ import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;
 import dev.synod.state.tree.ErrorCode;
 import dev.synod.state.tree.Paths;
+import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayList;
@@ -114,6 +117,34 @@ final class PathCheck {
         return (notified.change() == TreeOutput.Change.CHILDREN
                 ? mayRead(rights, path)
                 : maySee(rights, path)) || !refuses(rights, "notification", path);
+    }
+
+    /** Whether the client may keep its session with its ephemeral nodes and its watches. */
+    boolean mayKeep(@Nullable Member member, long session) {
+        PathRights rights = rights();
+        return member == null || mayKeep(rights.enforced(), member, session)
+                && (rights.mode() != Mode.AUDIT || mayKeep(rights, member, session));
+    }
+
+    private boolean mayKeep(PathRights rights, Member member, long session) {
+        if (rights.mode() == Mode.OPEN) {
+            return true;
+        }
+        if (access.isRemoved(caller)) {
+            return !refuses(rights, "addAuth", "");
+        }
+        for (String path : Tree.of(member.state()).ephemerals(session)) {
+            if (!rights.allow(Verb.WRITE, path)) {
+                return !refuses(rights, "ephemeral", path);
+            }
+        }
+        // A watch that needs more than this is found by its first notification.
+        for (String path : member.part(TreePart.class).watchedPaths(session)) {
+            if (!maySee(rights, path)) {
+                return !refuses(rights, "watch", path);
+            }
+        }
+        return true;
     }
 
     /** Whether the client may send a four-letter word. Some list the paths of all clients. */

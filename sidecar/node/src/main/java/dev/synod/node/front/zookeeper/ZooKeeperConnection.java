@@ -99,6 +99,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private List<AuthId> client;
     private Phase phase = Phase.NEW;
     private long connection;
+    private long session;
+    /** Whether the next request must check the session, because the name of its client may be new. */
+    private boolean needsCheck;
     private int openWeight;
     /** The part of the memory for requests that this connection has. */
     private final ByteBudget.Share share = new ByteBudget.Share();
@@ -253,7 +256,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     private void attach(ConnectFrame first) {
         channel.config().setAutoRead(false);
-        if (first.session() < 0) { // of a ZooKeeper server whose number is above 127
+        // A negative number is of a ZooKeeper server whose number is above 127.
+        if (first.session() < 0 || zooKeeper.ending.contains(first.session())) {
             refuse(first);
             return;
         }
@@ -299,6 +303,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private void begin(ConnectFrame first, Reply.Attached attached, Bytes password,
             @Nullable Throwable failed) {
         Duration ttl = Duration.ofMillis(attached.ttlMillis());
+        session = attached.session();
+        needsCheck = first.session() != 0;
+        if (needsCheck) {
+            zooKeeper.ending.attached(attached);
+        }
         if (failed != null || !channel.isActive()) {
             // Nobody knows the number of a session that was opened for this connection.
             zooKeeper.coordinator.detach(attached.session(), attached.attachGeneration(),
@@ -313,6 +322,30 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         connection =
                 zooKeeper.trees.connect(attached.session(), attached.attachGeneration(), ttl, this::receive);
         readOn();
+    }
+
+    /** Checks the session again, unless its client may still send its token. */
+    void rightsChanged() {
+        if (phase == Phase.OPEN && !zooKeeper.ending.isUnchecked(session)) {
+            checkSession();
+        }
+    }
+
+    private void checkSession() {
+        needsCheck = false;
+        if (check.mayKeep(zooKeeper.coordinator.member(), session)) {
+            zooKeeper.ending.checked(session);
+        } else {
+            revoke();
+        }
+    }
+
+    /** The protocol cannot end one watch or node. The session lasts for as long as its client trusts it. */
+    private void revoke() {
+        String why = "the access rules no longer allow one of its watches or ephemeral nodes";
+        zooKeeper.ending.revoke(session);
+        zooKeeper.report("ending the session of", channel, why);
+        close(why);
     }
 
     /** The client learns that its session has ended, and closes the connection itself. */
@@ -353,7 +386,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         zooKeeper.meters.counts().received();
         report.counts().received();
         Call call = Call.read(frame.duplicate(), client);
+        if (needsCheck && (call.opcode() != Opcode.AUTH || zooKeeper.ending.contains(session))) {
+            checkSession();
+            if (phase != Phase.OPEN) {
+                return;
+            }
+        }
         if (call.opcode() == Opcode.AUTH) {
+            needsCheck = true;
             call = authenticate(call, frame.skipBytes(2 * Integer.BYTES));
         } else if (call.opcode() == Opcode.SASL) {
             zooKeeper.warn(channel,
@@ -433,6 +473,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             case TreeOutput.Notified notified -> {
                 if (check.accepts(notified)) {
                     outbox.add(notified);
+                } else if (phase == Phase.OPEN) {
+                    revoke();
                 }
             }
             case TreeOutput.Held held -> {

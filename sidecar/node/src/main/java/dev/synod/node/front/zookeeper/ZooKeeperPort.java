@@ -8,6 +8,7 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.SharedLimit;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.rpc.Callers;
+import dev.synod.node.rpc.RightsReview;
 import dev.synod.node.socket.EndOfInput;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
@@ -74,6 +75,7 @@ public final class ZooKeeperPort {
     final ByteBudget requests = ByteBudget.of(SHARED_REQUEST_BYTES);
     final ByteBudget buffers = ByteBudget.of(BUFFERS_BYTES);
     final Notifications notifications;
+    final EndingSessions ending;
     private final Access access;
     private final AuditLog audit;
     private final EventLoop loop;
@@ -104,6 +106,8 @@ public final class ZooKeeperPort {
             NodeStatus now = status.get();
             return now.stateMemoryBytesMax() - now.stateMemoryBytes();
         });
+        this.ending = new EndingSessions(coordinator, loop);
+        RightsReview.afterChanges(access, loop, () -> connections, ZooKeeperConnection::rightsChanged);
     }
 
     /**
