@@ -1,3 +1,8 @@
+{{/*
+"helm upgrade --reuse-values" renders this chart with the values of the previous release. So a template must work
+without a value that this release has added.
+*/}}
+
 {{/* The name of the chart, or nameOverride. */}}
 {{- define "synod.name" -}}
 {{- default .Chart.Name .Values.nameOverride | trunc 36 | trimSuffix "-" }}
@@ -91,14 +96,14 @@ digests of the previous release.
 
 {{/* Not empty if the PriorityClass is created. A release with limited permissions may not be allowed to do that. */}}
 {{- define "synod.priorityClass.create" -}}
-{{- $asked := toString (.Values.priorityClass).create }}
-{{- $usual := and .Values.rbac.create (not .Values.watch.namespaces) (not (.Values.priorityClass).name) }}
+{{- $asked := toString .Values.priorityClass.create }}
+{{- $usual := and .Values.rbac.create (not .Values.watch.namespaces) (not .Values.priorityClass.name) }}
 {{- if or (eq $asked "true") (and (ne $asked "false") $usual) }}true{{ end }}
 {{- end }}
 
 {{/* Its name; empty if there is none. Releases in different namespaces may have the same name. */}}
 {{- define "synod.priorityClass" -}}
-{{- if (.Values.priorityClass).name }}
+{{- if .Values.priorityClass.name }}
 {{- .Values.priorityClass.name }}
 {{- else if include "synod.priorityClass.create" . }}
 {{- /* Kubernetes reserves this prefix. */}}

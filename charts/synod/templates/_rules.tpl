@@ -45,8 +45,7 @@
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [get, list, create, patch]
-{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have this one. */}}
-{{- if (.Values.certManager).enabled }}
+{{- if .Values.certManager.enabled }}
 - apiGroups: [cert-manager.io]
   resources: [certificaterequests]
   verbs: [get, create, delete]

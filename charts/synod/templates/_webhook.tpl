@@ -1,9 +1,9 @@
 {{/*
 Not empty if the webhook is installed. By default, a release with limited permissions gets no permission outside its
-namespaces. "helm upgrade --reuse-values" keeps the values of a release that did not have this one.
+namespaces.
 */}}
 {{- define "synod.webhook.enabled" -}}
-{{- $asked := toString (.Values.webhook).enabled }}
+{{- $asked := toString .Values.webhook.enabled }}
 {{- if or (eq $asked "true") (and (ne $asked "false") .Values.rbac.create (not .Values.watch.namespaces)) }}true{{ end }}
 {{- end }}
 

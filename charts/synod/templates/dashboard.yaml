@@ -1,5 +1,4 @@
-{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */}}
-{{- if (.Values.grafanaDashboard).enabled }}
+{{- if .Values.grafanaDashboard.enabled }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

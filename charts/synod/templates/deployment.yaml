@@ -1,6 +1,3 @@
-{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */ -}}
-{{- $fixedUser := ne (toString .Values.fixedUser) "false" -}}
-{{- $webhookPort := (.Values.webhook).port | default 9443 -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -37,7 +34,7 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        {{- if $fixedUser }}
+        {{- if .Values.fixedUser }}
         runAsUser: 65532
         runAsGroup: 65532
         {{- end }}
@@ -78,7 +75,7 @@ spec:
             - name: SYNOD_PRIORITY_CLASS
               value: {{ . | quote }}
             {{- end }}
-            {{- if not $fixedUser }}
+            {{- if not .Values.fixedUser }}
             - name: SYNOD_OPERATOR_FIXED_USER
               value: "false"
             {{- end }}
@@ -86,14 +83,14 @@ spec:
             - name: SYNOD_WEBHOOK_CONFIGURATION
               value: {{ include "synod.webhook" . }}
             - name: SYNOD_WEBHOOK_LISTEN
-              value: 0.0.0.0:{{ $webhookPort }}
+              value: 0.0.0.0:{{ .Values.webhook.port }}
             {{- end }}
           ports:
             - name: probes
               containerPort: 8080
             {{- if include "synod.webhook.enabled" . }}
             - name: webhook
-              containerPort: {{ $webhookPort }}
+              containerPort: {{ .Values.webhook.port }}
             {{- end }}
           startupProbe:
             httpGet:

@@ -17,7 +17,7 @@ spec:
       interval: {{ .Values.podMonitor.interval }}
 {{- end }}
 {{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of" "synod.dev/leader") }}
-{{- if (get $.Values.podMonitor $kind | default dict).enabled }}
+{{- if (get $.Values.podMonitor $kind).enabled }}
 {{- range $namespace := $.Values.podMonitor.namespaces | default (list $.Release.Namespace) }}
 {{- with $ }}
 ---

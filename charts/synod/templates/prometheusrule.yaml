@@ -1,5 +1,4 @@
-{{- /* "helm upgrade --reuse-values" keeps the values of a release that did not have these. */}}
-{{- if (.Values.prometheusRule).enabled }}
+{{- if .Values.prometheusRule.enabled }}
 {{- $docs := .Values.prometheusRule.docsUrl | default "docs" | trimSuffix "/" }}
 {{- $age := .Values.prometheusRule.lockAgeSecondsMax | default 3600 | int64 }}
 {{- $rules := .Files.Get "files/alerts.yaml" | replace "grant_seconds) > 3600" (printf "grant_seconds) > %d" $age) }}

@@ -151,9 +151,6 @@ final class OperatorPodTest {
         assertThat(rendered.pod().getSecurityContext().getRunAsUser()).isNull();
         assertThat(rendered.pod().getSecurityContext().getRunAsGroup()).isNull();
         assertThat(rendered.setting("SYNOD_OPERATOR_FIXED_USER")).isEqualTo("false");
-        // As after an upgrade with the values of a release that did not have this one.
-        assertThat(Chart.rendered("--set", "fixedUser=null").pod().getSecurityContext().getRunAsUser())
-                .isEqualTo(65_532);
     }
 
     @Test

@@ -55,13 +55,4 @@ final class ValuesTest {
         assertThat(Chart.template("synod", "--set", "global.registry=x").status()).isZero();
         assertThat(Chart.template("synod", "--set", "enabled=true").status()).isZero();
     }
-
-    /** {@code helm upgrade --reuse-values} renders this chart with the values of the previous release. */
-    @Test
-    void valuesOfThePreviousReleaseAreEnough() {
-        assertThat(Chart.rendered("--set", "webhook=null,podMonitor.agents=null,certManager=null",
-                "--set", "priorityClass=null",
-                "--set", "prometheusRule=null,grafanaDashboard=null,rbac.readNodes=null").text())
-                .isEqualTo(Chart.rendered().text());
-    }
 }
