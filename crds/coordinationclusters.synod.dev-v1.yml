@@ -385,7 +385,7 @@ spec:
                       kmsKey:
                         description: "Id or ARN of the KMS key with which the store\
                           \ encrypts new backups. If not set, the default of the bucket\
-                          \ is used. Needs an image of release 0.4.0 or later."
+                          \ is used."
                         maxLength: 2048
                         pattern: "^[A-Za-z0-9:._/-]+$"
                         type: "string"
@@ -411,8 +411,7 @@ spec:
                         type: "string"
                       virtualHosted:
                         description: "If true, the bucket is put before the host name\
-                          \ of the endpoint, and not into the path. Needs an image\
-                          \ of release 0.4.0 or later."
+                          \ of the endpoint, and not into the path."
                         type: "boolean"
                     required:
                     - "bucket"
@@ -461,8 +460,7 @@ spec:
                       \ its fencing tokens are greater. Time, or a number from 1 to\
                       \ 8999999999999999. Time is the clock in microseconds, so tokens\
                       \ are greater than those of earlier clusters. If not set, Time\
-                      \ is used, but a cluster with an image before release 0.3.0\
-                      \ starts at 1. If set, no cluster is created with such an image."
+                      \ is used."
                     pattern: "^(Time|[1-9][0-9]{0,14}|[1-8][0-9]{15})$"
                     x-kubernetes-int-or-string: true
                   restore:
@@ -541,8 +539,7 @@ spec:
                               kmsKey:
                                 description: "Id or ARN of the KMS key with which\
                                   \ the store encrypts new backups. If not set, the\
-                                  \ default of the bucket is used. Needs an image\
-                                  \ of release 0.4.0 or later."
+                                  \ default of the bucket is used."
                                 maxLength: 2048
                                 pattern: "^[A-Za-z0-9:._/-]+$"
                                 type: "string"
@@ -568,8 +565,7 @@ spec:
                                 type: "string"
                               virtualHosted:
                                 description: "If true, the bucket is put before the\
-                                  \ host name of the endpoint, and not into the path.\
-                                  \ Needs an image of release 0.4.0 or later."
+                                  \ host name of the endpoint, and not into the path."
                                 type: "boolean"
                             required:
                             - "bucket"

@@ -110,11 +110,11 @@ public record Backup(
                     endpoint. If not set, the public ones are trusted.""") @Size(
                     min = 1, max = 253) @Nullable String caConfigMap,
             @JsonPropertyDescription("""
-                    If true, the bucket is put before the host name of the endpoint, and not into the path. \
-                    Needs an image of release 0.4.0 or later.""") @Nullable Boolean virtualHosted,
+                    If true, the bucket is put before the host name of the endpoint, and not into the \
+                    path.""") @Nullable Boolean virtualHosted,
             @JsonPropertyDescription("""
                     Id or ARN of the KMS key with which the store encrypts new backups. If not set, the \
-                    default of the bucket is used. Needs an image of release 0.4.0 or later.""") @Size(
+                    default of the bucket is used.""") @Size(
                     max = 2_048) @Pattern("^[A-Za-z0-9:._/-]+$") @Nullable String kmsKey,
             @JsonPropertyDescription("""
                     HTTP proxy for requests to the store, such as http://proxy.example.com:3128.""") @Size(

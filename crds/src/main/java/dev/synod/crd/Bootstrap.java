@@ -26,9 +26,8 @@ public record Bootstrap(
         @JsonPropertyDescription("""
                 Revision at which a new or recovered cluster starts; its fencing tokens are greater. Time, \
                 or a number from 1 to 8999999999999999. Time is the clock in microseconds, so tokens are \
-                greater than those of earlier clusters. If not set, Time is used, but a cluster with an \
-                image before release 0.3.0 starts at 1. If set, no cluster is created with such an \
-                image.""") @Nullable String firstRevision,
+                greater than those of earlier clusters. If not set, Time is \
+                used.""") @Nullable String firstRevision,
         @JsonPropertyDescription("""
                 Creates the cluster from a backup. This has no effect if volumes of the cluster exist, so it \
                 can stay in the manifest.""") @Nullable Restore restore) {

@@ -1,11 +1,14 @@
 package dev.synod.operator;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.synod.spec.OldestRelease;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -23,10 +26,10 @@ final class PackagesTest {
 
     @Test
     void thePlanUsesOnlyValues() {
-        classes().that().resideInAPackage("dev.synod.operator.plan").should().onlyDependOnClassesThat()
-                .resideInAnyPackage("dev.synod.operator.plan", "java.lang..", "java.time", "java.util",
-                        "java.util.function",
-                        "java.util.stream", "org.jspecify.annotations")
+        classes().that().resideInAPackage("dev.synod.operator.plan").should()
+                .onlyDependOnClassesThat(resideInAnyPackage("dev.synod.operator.plan", "java.lang..",
+                        "java.time", "java.util", "java.util.function", "java.util.stream",
+                        "org.jspecify.annotations").or(equivalentTo(OldestRelease.class)))
                 .check(CLASSES);
     }
 

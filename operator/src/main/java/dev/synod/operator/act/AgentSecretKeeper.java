@@ -131,8 +131,6 @@ public final class AgentSecretKeeper {
             SecretKeeper.write(client, stored.secret(),
                     CertificateSecrets.secret(desired, agent.secret(), wanted));
             LOG.info("{}/{}: Secret {} is written", names.namespace(), names.cluster(), agent.secret());
-        } else {
-            FlaggerExemptions.addIfMissing(client, stored.secret());
         }
         if (!kept.isWaiting() && open.containsKey(key(names, agent.secret()))) {
             requests.discard(names, agent.secret());

@@ -77,8 +77,6 @@ public final class BindingKeeper {
         } else if (!settings.getData().equals(storedSettings.getData())) {
             client.resource(new ConfigMapBuilder(storedSettings).withData(settings.getData()).build())
                     .update();
-        } else {
-            FlaggerExemptions.addIfMissing(client, storedSettings);
         }
     }
 
@@ -95,8 +93,7 @@ public final class BindingKeeper {
             LOG.info("{}: the certificate of this binding is written", Key.of(binding));
             return now;
         }
-        FlaggerExemptions.addIfMissing(client, stored);
-        // A copy of an earlier release has no time, and a team can change it.
+        // A team can change the time in its copy, or remove it.
         Credentials copied = CertificateSecrets.credentials(stored);
         Instant written = copied == null ? issued.written() : copied.written();
         return written.isAfter(now) ? now : written;

@@ -119,8 +119,6 @@ final class RequestedSecrets {
                         CertificateSecrets.secret(desired, name, credentials));
                 LOG.info("{}/{}: Secret {} is written, replacement of the authority: {}", names.namespace(),
                         names.cluster(), name, place.state().stage());
-            } else if (name.equals(names.client())) {
-                FlaggerExemptions.addIfMissing(client, stored.get(name));
             }
             if (before == null || !credentials.own().equals(before.own())) {
                 requests.discard(names, name);

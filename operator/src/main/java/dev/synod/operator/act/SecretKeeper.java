@@ -223,7 +223,6 @@ public final class SecretKeeper {
                     (shown, trusted) -> prober.apply(held.agentStage()).unproven(shown, trusted));
             List<Secret> changes = CertificateSecrets.changes(desired, held, step.wanted());
             if (changes.isEmpty()) {
-                FlaggerExemptions.addIfMissing(client, stored.get(names.client()));
                 return new Looked(step.nextLook(), held.authorities(), held.agentStage());
             }
             for (Secret change : changes) {

@@ -158,8 +158,7 @@ public final class Steps {
     private static Optional<String> upgradedImage(StepInput now) {
         Confirmed confirmed = Objects.requireNonNull(now.observed().confirmed(), "no quorum");
         return confirmed.members().stream().map(Confirmed.Configured::slot).filter(Objects::nonNull)
-                .filter(slot -> now.observed().members().containsKey(slot)
-                        && !confirmed.levels().firstRelease().contains(slot))
+                .filter(slot -> now.observed().members().containsKey(slot))
                 .flatMap(slot -> now.objects().sidecarImage(now.desired().names().pod(slot)).stream())
                 .findFirst();
     }

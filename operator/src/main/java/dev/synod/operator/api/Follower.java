@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists some objects and then watches them, on its own thread, for as long as the process runs. It works with
- * the definitions and permissions of earlier releases: a missing definition means that there are no objects,
- * and without the permission to watch, it lists them every few seconds. Only this thread changes the target,
- * and each list is a current one, so the target never goes back in time.
+ * Lists some objects and then watches them, on its own thread, for as long as the process runs. A missing
+ * definition means that there are no objects. While the API server or a proxy refuses the watch, it lists
+ * them every few seconds. Only this thread changes the target, and each list is a current one, so the target
+ * never goes back in time.
  */
 final class Follower<R extends HasMetadata> implements AutoCloseable {
     static final Duration POLL = Duration.ofSeconds(3);

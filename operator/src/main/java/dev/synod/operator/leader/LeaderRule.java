@@ -17,8 +17,8 @@ import java.util.Optional;
  *   <li>A pod with a route passes its clients to any leader. So it loses the label only after another pod has
  *   got it, and the Service never lacks an endpoint.
  *   <li>A copy always loses the label. The next leader is not in its group.
- *   <li>A leader that is not ready is asked to hand over if a standby is ready. So is one that has left its
- *   workload, if its agent is too old to do that by itself.
+ *   <li>A leader that is not ready is asked to hand over if a standby is ready. A pod that has left its
+ *   workload is not ready.
  *   <li>A deleted pod keeps its route open until it is notified that it has no label, or that no pod is left.
  * </ol>
  *
@@ -89,9 +89,8 @@ final class LeaderRule {
         }
         if (pod.has(Feature.LEFT_WORKLOAD)) {
             return leader.filter(pod::equals).map(_ -> new Problem("LeaderLeftWorkload", """
-                    the pod has left its workload, but still leads the election %s. Its agent or its Java \
-                    client may be older than release 0.10.0; use synodctl election transfer, or delete the \
-                    pod""".formatted(pod.group().election())));
+                    the pod has left its workload, but still leads the election %s. Use synodctl election \
+                    transfer, or delete the pod""".formatted(pod.group().election())));
         }
         if (leader.isPresent()) {
             return isLeader(pod) && !pod.ready()

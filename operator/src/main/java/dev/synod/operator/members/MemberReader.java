@@ -68,7 +68,7 @@ final class MemberReader {
     ObservedMembers observation() {
         askEach();
         MemberStatus confirmed = confirmed();
-        return seen(confirmed == null ? null : Statuses.confirmed(target.names(), confirmed, statuses));
+        return seen(confirmed == null ? null : Statuses.confirmed(target.names(), confirmed));
     }
 
     /** The state of the members only. */

@@ -6,13 +6,10 @@ import dev.synod.admin.v1.MemberStatus;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Confirmed;
 import dev.synod.operator.plan.ObservedMember;
-import dev.synod.operator.plan.Slot;
 import dev.synod.spec.SidecarMemory;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Translates a member's status for the plan. */
@@ -60,28 +57,20 @@ final class Statuses {
                         .map(member -> UUID.fromString(member.getMemberId())).toList());
     }
 
-    /**
-     * Translates a status that a quorum confirmed.
-     *
-     * @param all status of all members that responded, by place
-     */
-    static Confirmed confirmed(Names names, MemberStatus status, Map<Slot, MemberStatus> all) {
+    /** Translates a status that a quorum confirmed. */
+    static Confirmed confirmed(Names names, MemberStatus status) {
         List<Confirmed.Configured> members = new ArrayList<>();
         for (ConfiguredMember member : status.getConfiguration().getMembersList()) {
             members.add(new Confirmed.Configured(UUID.fromString(member.getMemberId()), member.getVoter(),
                     names.slotOfAddress(member.getAddress())));
         }
         return new Confirmed(status.getConfiguration().getEpoch(), status.getEpochEstablished(),
-                members, uuid(status.getLeader()), status.getDecidedIndex(), state(status),
-                levels(status, all));
+                members, uuid(status.getLeader()), status.getDecidedIndex(), state(status), levels(status));
     }
 
-    /** Members of the first release do not report levels. */
-    private static Confirmed.Levels levels(MemberStatus status, Map<Slot, MemberStatus> all) {
+    private static Confirmed.Levels levels(MemberStatus status) {
         int inUse = Math.max(Confirmed.Levels.FIRST.inUse(), status.getLevel());
-        return new Confirmed.Levels(inUse, Math.max(inUse, status.getLevelSupported()),
-                all.entrySet().stream().filter(each -> each.getValue().getLevelSupported() == 0)
-                        .map(Map.Entry::getKey).collect(Collectors.toSet()));
+        return new Confirmed.Levels(inUse, Math.max(inUse, status.getLevelSupported()));
     }
 
     /** A state is full when its data or its memory reaches the limit. The one nearer to its limit counts. */

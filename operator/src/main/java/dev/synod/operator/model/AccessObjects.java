@@ -2,7 +2,6 @@ package dev.synod.operator.model;
 
 import dev.synod.crd.Access;
 import dev.synod.crd.CoordinationClusterSpec;
-import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.spec.AccessPolicy;
 import dev.synod.spec.AccessRule;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -60,15 +59,6 @@ public final class AccessObjects {
                 .filter(container -> container.getVolumeMounts().stream()
                         .anyMatch(mount -> SidecarContainer.TOKEN_VOLUME.equals(mount.getName())))
                 .map(Container::getName).toList();
-    }
-
-    /**
-     * Whether a member is known to be of a release before 0.3.0, which refuses a file with modes or paths,
-     * and the certificates of bindings. The level of its formats does not show this, because release 0.2.0
-     * has the same.
-     */
-    public static boolean isTooOld(CoordinationClusterStatus.Member member) {
-        return member.version() != null && member.version().matches("0\\.[12]\\..*");
     }
 
     /** Whether a version is known to be before 0.11.0, whose members refuse separate teams. */

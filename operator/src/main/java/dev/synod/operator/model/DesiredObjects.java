@@ -36,11 +36,10 @@ import java.util.TreeMap;
  *     before the cluster is created, and then the spec counts
  * @param settings the settings of the operator
  * @param agents the namespaces that get certificates and that the members accept; see {@link Teams}
- * @param headroom whether the default memory limit leaves a tenth free; not before release 0.4.0
  */
 public record DesiredObjects(
         Names names, OwnerReference owner, CoordinationClusterSpec spec, String image, String restart,
-        OptionalLong noted, OperatorSettings settings, Agents agents, boolean headroom) {
+        OptionalLong noted, OperatorSettings settings, Agents agents) {
     /** The label with the name of the cluster that Argo CD may also use for the name of an application. */
     static final String INSTANCE = "app.kubernetes.io/instance";
 
@@ -63,33 +62,28 @@ public record DesiredObjects(
                 : annotations.getOrDefault(Annotations.RESTART, "");
         return new DesiredObjects(Names.of(cluster), owner, cluster.getSpec(),
                 asked == null ? pinnedImage.orElse(settings.sidecarImage()) : asked, restart,
-                OptionalLong.empty(), settings, cluster.getSpec().agents(), true);
+                OptionalLong.empty(), settings, cluster.getSpec().agents());
     }
 
     /** Returns the same with memory for a state of this size, whatever the spec contains. */
     public DesiredObjects provisionedFor(OptionalLong stateBytes) {
-        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, agents, headroom);
+        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, agents);
     }
 
     /** Returns the same with another image of the sidecar than in the spec. */
     public DesiredObjects keeping(String other) {
-        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, agents, headroom);
+        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, agents);
     }
 
     /** Returns the same with other namespaces than in {@code spec.agents.allow}. */
     public DesiredObjects allowing(Agents other) {
-        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other, headroom);
-    }
-
-    /** Returns the same with the default memory limit of operators before release 0.4.0. */
-    public DesiredObjects withoutHeadroom() {
-        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, agents, false);
+        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other);
     }
 
     /** Returns the same without the priority class of the operator. */
     public DesiredObjects withoutDefaultPriority() {
         return new DesiredObjects(names, owner, spec, image, restart, noted, settings.withPriorityClass(""),
-                agents, headroom);
+                agents);
     }
 
     /** Whether members get that class. An application in their pods must not outrank others by it. */

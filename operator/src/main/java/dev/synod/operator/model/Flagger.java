@@ -20,9 +20,4 @@ public final class Flagger {
                 new ObjectMetaBuilder(object.getMetadata()).addToAnnotations(TRACKING, DISABLED).build());
         return object;
     }
-
-    /** Whether the object has the annotation. */
-    public static boolean isExempt(HasMetadata object) {
-        return DISABLED.equals(object.getMetadata().getAnnotations().get(TRACKING));
-    }
 }

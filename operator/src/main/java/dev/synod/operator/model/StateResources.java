@@ -22,7 +22,7 @@ final class StateResources {
 
     private StateResources() {}
 
-    /** The size of the state. A sidecar of an older image ignores this variable. */
+    /** The size of the state. */
     static List<EnvVar> size(DesiredObjects desired) {
         long bytes = desired.stateBytes();
         return bytes == SidecarMemory.STATE_BYTES_MIN
@@ -48,7 +48,7 @@ final class StateResources {
         Map<String, Quantity> limits = quantities(asked.limits());
         long neededBytes = containerBytes(desired) + forZooKeeper(desired);
         // A request that equals the limit was chosen for the class Guaranteed.
-        if (desired.headroom() && !Objects.equals(requests.get(MEMORY), limits.get(MEMORY))) {
+        if (!Objects.equals(requests.get(MEMORY), limits.get(MEMORY))) {
             limits.computeIfPresent(MEMORY, (memory, limit) -> isSame(limit, Sidecar.Resources.MEMORY_LIMIT)
                     ? atLeast(Mebibytes.of(SidecarMemory.withHeadroom(neededBytes)), limit)
                     : limit);

@@ -53,12 +53,9 @@ public final class DesiredReader {
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {
-        if (asked == null) {
-            return FirstRevision.DEFAULT;
-        }
-        return asked.equals(Bootstrap.TIME)
-                ? new FirstRevision(OptionalLong.empty(), true)
-                : new FirstRevision(OptionalLong.of(Long.parseLong(asked)), !asked.equals("1"));
+        return asked == null || asked.equals(Bootstrap.TIME)
+                ? FirstRevision.DEFAULT
+                : new FirstRevision(OptionalLong.of(Long.parseLong(asked)));
     }
 
     /** Whether the cluster is paused; empty if the annotation is neither true nor false. */

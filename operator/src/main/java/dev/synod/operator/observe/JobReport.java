@@ -23,9 +23,6 @@ record JobReport(String message, boolean restored, String warning) {
     /** synod-backup leaves lines of NAME=VALUE after a success, and one line after a failure. */
     static JobReport of(ContainerStateTerminated end) {
         String said = JvmNotices.removeFrom(Objects.requireNonNullElse(end.getMessage(), "")).strip();
-        if ("StartError".equals(end.getReason()) && said.contains("synod-backup")) {
-            return new JobReport("the image has no synod-backup; set spec.image to release 0.3.0 or later");
-        }
         Map<String, String> fields = said.lines().map(line -> line.split("=", 2)).filter(it -> it.length == 2)
                 .collect(Collectors.toMap(it -> it[0], it -> it[1], (first, later) -> first));
         String result = fields.get("result");
@@ -36,8 +33,6 @@ record JobReport(String message, boolean restored, String warning) {
         if (said.lines().count() != 1 || "OOMKilled".equals(end.getReason())) {
             return new JobReport(ContainerEnd.words("the container", end)); // the end of a log, after a crash
         }
-        // Release 0.3.0 has no fields. Its words cannot change any more.
-        return new JobReport(said.substring(0, Math.min(said.length(), MESSAGE_MAX)),
-                said.startsWith("restored "), "");
+        return new JobReport(said.substring(0, Math.min(said.length(), MESSAGE_MAX)));
     }
 }

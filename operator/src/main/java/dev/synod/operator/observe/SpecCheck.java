@@ -7,7 +7,6 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.model.AccessObjects;
-import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Mebibytes;
@@ -78,55 +77,6 @@ public final class SpecCheck {
         check.access(AccessObjects.policy(spec));
         check.keyVolume(spec);
         return List.copyOf(check.problems);
-    }
-
-    /**
-     * The same, and what the sidecar's image cannot do.
-     *
-     * @param image the image that the members are to run
-     * @param record what is known about images
-     */
-    public static List<String> problems(CoordinationCluster cluster, String image,
-            Optional<BootstrapRecord> record) {
-        List<String> problems = new ArrayList<>(problems(cluster));
-        boolean isOfFirstRelease = record.filter(it -> it.levels().isOfFirstRelease(image)).isPresent();
-        if (isOfFirstRelease && cluster.getSpec().sidecar().ports().zookeeper() != null) {
-            problems.add("""
-                    spec.sidecar.ports.zookeeper must not be set with the image %s, which does not support \
-                    ZooKeeper's protocol: set spec.image to a newer one, or remove the port"""
-                    .formatted(image));
-        }
-        if (isOfFirstRelease && !cluster.getSpec().access().rules().isEmpty()) {
-            problems.add("""
-                    spec.access.rules must be empty with the image %s, which does not support access rules: \
-                    set spec.image to a newer one, or remove them"""
-                    .formatted(image));
-        }
-        if (AccessObjects.policy(cluster.getSpec()).hasModesOrPaths()
-                && (isOfFirstRelease || allRunAnEarlierRelease(cluster, image, record))) {
-            problems.add("""
-                    spec.access.zookeeper and spec.access.mode: Audit must not be set with the image %s, \
-                    which does not support them: set spec.image to a newer one, or remove them"""
-                    .formatted(image));
-        }
-        if (isOfFirstRelease && cluster.getSpec().storage().encryptionKeySecret() != null) {
-            problems.add("""
-                    spec.storage.encryptionKeySecret must not be set with the image %s, which cannot \
-                    encrypt volumes: set spec.image to a newer one. To use this image, end the \
-                    encryption first, as docs/operate/encryption.md describes"""
-                    .formatted(image));
-        }
-        return problems;
-    }
-
-    /** The versions of the members describe only the recorded image, and not one that replaces it. */
-    private static boolean allRunAnEarlierRelease(CoordinationCluster cluster, String image,
-            Optional<BootstrapRecord> record) {
-        if (cluster.getStatus() == null || record.filter(it -> it.image().equals(image)).isEmpty()) {
-            return false;
-        }
-        var responding = cluster.getStatus().members().stream().filter(it -> it.version() != null).toList();
-        return !responding.isEmpty() && responding.stream().allMatch(AccessObjects::isTooOld);
     }
 
     /** Settings that are applied although they are risky; one sentence each. */

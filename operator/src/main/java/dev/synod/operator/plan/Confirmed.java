@@ -1,7 +1,6 @@
 package dev.synod.operator.plan;
 
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -45,14 +44,9 @@ public record Confirmed(
      *
      * @param inUse as decided in the log
      * @param supported the highest level that every member supports
-     * @param firstRelease places of members of the first release, which supports only level 1
      */
-    public record Levels(int inUse, int supported, Set<Slot> firstRelease) {
-        /** The levels if all members are of the first release. */
-        public static final Levels FIRST = new Levels(1, 1, Set.of());
-
-        public Levels {
-            firstRelease = Set.copyOf(firstRelease);
-        }
+    public record Levels(int inUse, int supported) {
+        /** The lowest level. Old volumes and backups may have it. */
+        public static final Levels FIRST = new Levels(1, 1);
     }
 }

@@ -7,11 +7,10 @@ import java.util.OptionalLong;
  * The desired revision of a new cluster.
  *
  * @param number empty for the time of the creation
- * @param required whether the cluster must not be created with an image that can only start at revision 1
  */
-public record FirstRevision(OptionalLong number, boolean required) {
+public record FirstRevision(OptionalLong number) {
     /** For a spec without the field. */
-    public static final FirstRevision DEFAULT = new FirstRevision(OptionalLong.empty(), false);
+    public static final FirstRevision DEFAULT = new FirstRevision(OptionalLong.empty());
 
     /**
      * The revision of a cluster that is created now. No cluster uses a million revisions in a second, so the

@@ -2,6 +2,7 @@ package dev.synod.operator.plan;
 
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.ObservedMember.Phase;
+import dev.synod.spec.OldestRelease;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>When all of them respond with an empty volume, the operator records the initial state: the highest
- *   level that all support, and the first revision. If a member is too old for that, none gets a state.
+ *   level that all support, and the first revision. A member that is too old is refused.
  *   <li>Each volume is formatted with the recorded state, so another operator continues with the same one.
  *   <li>The latch is set when each member reports that it has this state. Before that, no member votes, and
  *   so no fencing token is issued.
@@ -34,30 +35,32 @@ final class Formatting {
     Decision next() {
         SortedMap<Slot, ObservedMember> empty = new TreeMap<>();
         Slot missing = null;
-        boolean begun = latch.start() != null;
         for (int ordinal = 0; ordinal < latch.initial().size(); ordinal++) {
             Slot slot = Slot.voter(ordinal);
             ObservedMember member = observed.members().get(slot);
             if (member == null || member.phase() == Phase.BUSY) {
                 missing = missing == null ? slot : missing;
             } else if (member.phase() == Phase.EMPTY) {
+                if (member.isTooOld()) {
+                    return tooOld(slot, OldestRelease.refusal(
+                            "the image %s (release %s)".formatted(desired.image(), member.version())));
+                }
                 empty.put(slot, member);
             } else {
                 Decision objection = objection(slot, member);
                 if (objection != null) {
                     return objection;
                 }
-                begun = true;
             }
         }
-        if (missing != null && (!begun || empty.isEmpty())) {
+        Latch.Start start = latch.start();
+        if (missing != null && (start == null || empty.isEmpty())) {
             return awaiting(missing);
         }
         if (empty.isEmpty()) {
             return act(new Action.SetLatch(), "all initial voters are formatted");
         }
-        Decision start = begun ? null : start(empty);
-        return start == null ? format(empty.firstEntry()) : start;
+        return start == null ? start(empty) : format(empty.firstEntry(), start);
     }
 
     /** Why a formatted volume cannot be that of an initial voter; null if it can. */
@@ -75,9 +78,7 @@ final class Formatting {
                     initialised, so the ConfigMap was restored to an earlier state. If nothing else was \
                     restored, set initialised to true in it""".formatted(slot));
         }
-        boolean asRecorded = member.applied() == latch.firstIndex()
-                && (latch.start() != null || !desired.firstRevision().required());
-        return asRecorded
+        return latch.start() != null && member.applied() == latch.firstIndex()
                 ? null
                 : new Decision.Blocked(Reason.VolumeTaken,
                         """
@@ -87,34 +88,24 @@ final class Formatting {
                                 .formatted(slot));
     }
 
-    /** The step that leads to an initial state; null if the cluster starts without one. */
-    private @Nullable Decision start(SortedMap<Slot, ObservedMember> all) {
-        int level = Integer.MAX_VALUE;
-        for (Map.Entry<Slot, ObservedMember> voter : all.entrySet()) {
-            if (voter.getValue().startLevelMax() == 0
-                    && (desired.firstRevision().required() || isOutdated(voter.getKey()))) {
-                return tooOld(voter.getKey(), "remove spec.bootstrap.firstRevision");
-            }
-            level = Math.min(level, voter.getValue().startLevelMax());
-        }
+    private Decision start(SortedMap<Slot, ObservedMember> all) {
+        int level = all.values().stream().mapToInt(ObservedMember::startLevelMax).min().orElseThrow();
         long revision = desired.firstRevision().at(observed.at());
-        return level == 0
-                ? null
-                : act(new Action.NoteStart(new Latch.Start(level, revision)),
-                        "the cluster starts at revision %d, and at level %d of the data formats"
-                                .formatted(revision, level));
+        return act(new Action.NoteStart(new Latch.Start(level, revision)),
+                "the cluster starts at revision %d, and at level %d of the data formats"
+                        .formatted(revision, level));
     }
 
-    private Decision format(Map.Entry<Slot, ObservedMember> voter) {
+    private Decision format(Map.Entry<Slot, ObservedMember> voter, Latch.Start start) {
         Slot slot = voter.getKey();
-        Latch.Start start = latch.start();
-        if (start != null && voter.getValue().startLevelMax() < start.level()) {
-            return tooOld(slot, "delete the cluster and its volume claims, and create it again");
+        if (voter.getValue().startLevelMax() < start.level()) {
+            return tooOld(slot, """
+                    the image %s of %s does not support the initial state of the cluster: set spec.image to \
+                    a later release, or delete the cluster and its volume claims, and create it again"""
+                    .formatted(desired.image(), slot));
         }
         return act(new Action.Format(slot, latch.initial().get(slot.ordinal())),
-                "the volume of " + slot + " is formatted for an initial voter" + (start == null ? """
-                        . Fencing tokens start at 1, because an image or operator before release 0.3.0 takes \
-                        part""" : ""));
+                "the volume of " + slot + " is formatted for an initial voter");
     }
 
     private boolean isOutdated(Slot slot) {
@@ -123,7 +114,7 @@ final class Formatting {
     }
 
     /** No rolling restart happens before the cluster exists, so an outdated pod is recreated here. */
-    private Decision tooOld(Slot slot, String otherwise) {
+    private Decision tooOld(Slot slot, String refusal) {
         Pod pod = observed.pods().get(slot);
         if (pod == null || pod.terminating()) {
             return awaiting(slot);
@@ -131,9 +122,7 @@ final class Formatting {
         return isOutdated(slot)
                 ? act(new Action.DeletePod(slot, pod.uid()),
                         "the pod of " + slot + " has an outdated template, and an empty volume")
-                : new Decision.Blocked(Reason.ImageTooOld, """
-                        the image %s of %s does not support the initial state of the cluster: set spec.image \
-                        to a later release, or %s""".formatted(desired.image(), slot, otherwise));
+                : new Decision.Blocked(Reason.ImageTooOld, refusal);
     }
 
     private Decision awaiting(Slot missing) {

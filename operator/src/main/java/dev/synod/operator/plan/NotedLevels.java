@@ -46,11 +46,6 @@ public record NotedLevels(int inUse, SortedMap<String, Integer> byImage) {
         return new NotedLevels(Math.max(inUse, level), byImage);
     }
 
-    /** Whether members ran this image and it is of the first release; false for an unknown image. */
-    public boolean isOfFirstRelease(String image) {
-        return byImage.getOrDefault(image, Integer.MAX_VALUE) <= Confirmed.Levels.FIRST.supported();
-    }
-
     /** Whether members with this image could not read their volumes. An unknown image is not refused. */
     public boolean isTooOld(String image) {
         return byImage.getOrDefault(image, inUse) < inUse;

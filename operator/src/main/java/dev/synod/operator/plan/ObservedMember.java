@@ -1,5 +1,6 @@
 package dev.synod.operator.plan;
 
+import dev.synod.spec.OldestRelease;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -27,6 +28,11 @@ public record ObservedMember(
         Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated, boolean ready,
         long applied, Log log, Electorate electorate, boolean diskFull, String version, String fault,
         int startLevelMax, Slowness slowness) {
+    /** Whether it is of a release before the {@link OldestRelease}. */
+    boolean isTooOld() {
+        return OldestRelease.refuses(version);
+    }
+
     /** Whether it takes part in that cluster and may vote there. */
     boolean votesIn(UUID other) {
         return phase == Phase.RUNNING && activated && other.equals(cluster);

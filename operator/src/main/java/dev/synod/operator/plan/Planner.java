@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   initial voter.
  *   <li>If no quorum confirms the configuration, the operator only reports that, unless a person requested a
  *   recovery, more memory or larger volumes: {@link NoQuorum}.
+ *   <li>If all members are too old, they can only be stopped: {@link Upgrade}.
  *   <li>Claims grow while a member's volume is full, because that member accepts no commands and all other
  *   steps would wait for it.
  *   <li>Volumes whose node was deleted: {@link LostVolumes}.
@@ -70,7 +71,7 @@ public final class Planner {
         if (hibernation != null) {
             return hibernation;
         }
-        Decision stuck = StuckPods.next(desired, upgrade, observed);
+        Decision stuck = StuckPods.next(desired, observed);
         if (stuck != null) {
             return stuck;
         }
@@ -84,11 +85,14 @@ public final class Planner {
         if (confirmed == null) {
             return NoQuorum.next(desired, observed);
         }
+        Decision old = Upgrade.ofOldMembers(desired, observed);
+        if (old != null) {
+            return old;
+        }
         Decision change = withQuorum(desired, observed, confirmed);
         if (change == null) {
             change = new Decision.Settled(Reason.AsDesired, "the cluster is as the spec describes");
         }
-        // Also if the size of the state is not as desired yet, because it may be waiting for a level.
         Decision last =
                 change instanceof Decision.Settled ? upgrade.last(observed, confirmed.levels()) : null;
         return last == null ? change : last;

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  * takes over knows how much memory the members have.
  *
  * <ol>
- *   <li>If the spec requests more, the new size is stored at once, unless a volume is too small for it, or
- *   the cluster can still go back to a release that does not accept it.
+ *   <li>If the spec requests more, the new size is stored at once, unless a volume is too small for it.
  *   <li>If the state uses more than the members have memory for, as after volumes were adopted, they get
  *   enough memory.
  *   <li>If the spec requests less, a first rolling restart gives members the new size, but they keep their
@@ -31,11 +30,6 @@ final class StateMemory implements Rule {
     private static final int TOLERATED_PART = 4;
 
     private static final long STEP_BYTES = 16 << 20;
-
-    /** Members of release 0.2.0 do not start with a larger size, and do not support {@link #LARGE_LEVEL}. */
-    private static final long LARGE_BYTES = 256 << 20;
-
-    private static final int LARGE_LEVEL = 5;
 
     @Override
     public @Nullable Decision next(Desired desired, Observed observed, MemberHealth health) {
@@ -61,19 +55,11 @@ final class StateMemory implements Rule {
     static @Nullable Decision more(Desired desired, Observed observed) {
         long there = observed.provisionedBytes();
         long wanted = desired.stateBytes();
-        return wanted > there && tooSmall(wanted, observed) == null && !needsLevel(wanted, observed)
+        return wanted > there && tooSmall(wanted, observed) == null
                 ? provide(wanted,
                         "the members get memory for a state of %s instead of %s"
                                 .formatted(Mebibytes.text(wanted), Mebibytes.text(there)))
                 : null;
-    }
-
-    /** Without a quorum the level is unknown, unless the members already have such a size. */
-    private static boolean needsLevel(long stateBytes, Observed observed) {
-        Confirmed confirmed = observed.confirmed();
-        return stateBytes > LARGE_BYTES && (confirmed == null
-                ? observed.provisionedBytes() <= LARGE_BYTES
-                : confirmed.levels().inUse() < LARGE_LEVEL);
     }
 
     /** A volume that is too small for a state of this size; null if there is none. */
@@ -96,12 +82,6 @@ final class StateMemory implements Rule {
                     .formatted(Mebibytes.text(there), small.getKey(),
                             Mebibytes.text(small.getValue().bytes()),
                             Mebibytes.text(wanted), Mebibytes.text(Desired.volumeBytesFor(wanted))));
-        }
-        if (wanted > there && needsLevel(wanted, observed)) {
-            return new Decision.Settled(Reason.AsDesired, """
-                    the state stays at %s until the cluster uses level %d of the data formats, which a state \
-                    of %s needs: upgrade the members, and remove spec.upgrade.level if it is set"""
-                    .formatted(Mebibytes.text(there), LARGE_LEVEL, Mebibytes.text(wanted)));
         }
         if (wanted < there) {
             return spare(wanted, there, confirmed.state());

@@ -16,12 +16,12 @@ final class StuckPods {
     private StuckPods() {}
 
     /** The next pod to recreate; null if there is none. */
-    static @Nullable Decision next(Desired desired, Upgrade upgrade, Observed observed) {
+    static @Nullable Decision next(Desired desired, Observed observed) {
         for (Map.Entry<Slot, Pod> entry : observed.pods().entrySet()) {
             Slot slot = entry.getKey();
             Pod pod = entry.getValue();
             if (!pod.terminating() && !pod.hash().equals(desired.hash(slot.set()))
-                    && isStuck(desired, upgrade, observed, slot, pod) && !holdsVolume(observed, slot)) {
+                    && isStuck(desired, observed, slot, pod) && !holdsVolume(observed, slot)) {
                 return new Decision.Act(new Action.DeletePod(slot, pod.uid()), Reason.PodStuck,
                         "the pod of %s serves no requests, and has an outdated template".formatted(slot));
             }
@@ -29,16 +29,17 @@ final class StuckPods {
         return null;
     }
 
-    private static boolean isStuck(Desired desired, Upgrade upgrade, Observed observed, Slot slot, Pod pod) {
+    private static boolean isStuck(Desired desired, Observed observed, Slot slot, Pod pod) {
         ObservedMember member = observed.members().get(slot);
         return switch (pod.sidecar()) {
             case NOT_YET, TOO_OLD -> true;
             case ENDED -> false; // Kubernetes restarts it
             // If the current template does not run either, the old pod may recover sooner.
             case FAILING -> Roll.newTemplateRuns(desired, observed) || mayEndOutage(desired, observed);
-            // An image that is too old treats an intact volume as damaged, and cannot join with an empty one.
+            // An image that knows no initial state is so old that it treats an intact volume as damaged, and
+            // cannot join with an empty one.
             case RUNNING -> member != null && (isFaulty(observed, slot)
-                    ? upgrade.isTooOld(slot, member, observed)
+                    ? member.isTooOld() && member.startLevelMax() == 0
                     : member.phase() == Phase.EMPTY && observed.confirmed() != null
                             && Roll.newTemplateRuns(desired, observed));
         };

@@ -2,12 +2,13 @@ package dev.synod.operator.plan;
 
 import dev.synod.operator.plan.Confirmed.Levels;
 import dev.synod.operator.plan.Observed.Pod;
+import dev.synod.spec.OldestRelease;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>An image that does not support the level in use is not rolled out. The members keep their image, all
  *   other changes continue, and then the status names the refused image.
  *   <li>The operator knows which level an image supports when all members have run it. If the first pod of
- *   another image runs a member of a release with a lower level, the image is refused too, before a second
- *   pod gets it.
+ *   another image runs a member with a lower level, or one before the {@link OldestRelease}, the image is
+ *   refused too, before a second pod gets it.
+ *   <li>If all members are before that release, a rolling restart would mix them with current ones. So they
+ *   are only stopped, for a hibernation.
  *   <li>When nothing else is left to do, the level is raised: to the one in the spec, or automatically when
  *   the cluster has been Ready for long enough.
  * </ol>
@@ -37,8 +40,8 @@ public record Upgrade(
         NotedLevels noted, Optional<String> newImage, Optional<String> refusedImage, OptionalInt levelMax,
         Duration after,
         Optional<Instant> readySince) {
-    /** The highest level of release 0.2.0. */
-    private static final int SECOND_RELEASE_LEVEL = 4;
+    /** The level that is recorded for an image before the {@link OldestRelease}, so that it stays refused. */
+    private static final int OF_REFUSED_RELEASE = Levels.FIRST.supported();
 
     /** The step that must precede every change of a pod; null if there is none. */
     @Nullable
@@ -66,14 +69,7 @@ public record Upgrade(
     /** After a hibernation all pods start with the new image, so no quorum is left if it is too old. */
     private Levels levels(Observed observed) {
         Confirmed confirmed = observed.confirmed();
-        return confirmed == null ? new Levels(noted.inUse(), noted.inUse(), Set.of()) : confirmed.levels();
-    }
-
-    /** Whether the release of a member does not know the level of its volume. */
-    boolean isTooOld(Slot slot, ObservedMember member, Observed observed) {
-        Levels levels = levels(observed);
-        boolean isUnknown = observed.confirmed() == null && noted.equals(NotedLevels.NONE); // just restored
-        return supportedBy(slot, member, levels) < (isUnknown ? Integer.MAX_VALUE : levels.inUse());
+        return confirmed == null ? new Levels(noted.inUse(), noted.inUse()) : confirmed.levels();
     }
 
     /** The highest level that the image of a pod may support. */
@@ -82,18 +78,22 @@ public record Upgrade(
             return Math.max(Levels.FIRST.supported(), levels.inUse() - 1);
         }
         ObservedMember member = observed.members().get(slot);
-        return member == null ? Integer.MAX_VALUE : supportedBy(slot, member, levels);
+        return member != null && member.isTooOld() ? OF_REFUSED_RELEASE : Integer.MAX_VALUE;
     }
 
     /**
-     * The level of a member's release, if that is an earlier one. The member cannot report it: it treats a
-     * volume of a higher level as damaged.
+     * Why the members of a cluster with a quorum are not changed; null if they may be. If only some are too
+     * old, the rolling restart continues and replaces them. A single pod may always get another image.
      */
-    private static int supportedBy(Slot slot, ObservedMember member, Levels levels) {
-        if (levels.firstRelease().contains(slot)) {
-            return Levels.FIRST.supported();
+    static @Nullable Decision ofOldMembers(Desired desired, Observed observed) {
+        Collection<ObservedMember> members = observed.members().values();
+        boolean replacesAll = observed.pods().size() == 1 && observed.pods().entrySet().stream()
+                .noneMatch(pod -> isNew(pod.getValue(), pod.getKey(), desired));
+        if (desired.hibernate() || replacesAll || !members.stream().allMatch(ObservedMember::isTooOld)) {
+            return null;
         }
-        return member.version().matches("0\\.[12]\\..*") ? SECOND_RELEASE_LEVEL : Integer.MAX_VALUE;
+        return members.stream().findFirst().map(member -> new Decision.Blocked(Reason.ImageTooOld,
+                OldestRelease.refusal("release %s of the members".formatted(member.version())))).orElse(null);
     }
 
     /** The step when nothing else is left to do; null if there is none. */
@@ -106,8 +106,7 @@ public record Upgrade(
         }
         String image = observed.image();
         if (image != null && noted.byImage().getOrDefault(image, levels.supported()) < levels.supported()) {
-            // A member did not respond when the image was recorded, and was treated as one of the first
-            // release.
+            // A member did not respond when the image was recorded, so its level was unknown.
             return new Decision.Act(new Action.PinImage(), Reason.PinningImage,
                     "all members run %s, and support level %d of the data formats with it"
                             .formatted(image, levels.supported()));
@@ -122,6 +121,9 @@ public record Upgrade(
     }
 
     private String tooOld(String image, int supported, Observed observed) {
+        if (supported == OF_REFUSED_RELEASE) {
+            return OldestRelease.refusal("the image " + image) + ". The members keep " + observed.image();
+        }
         return """
                 the members cannot go back to %s: it supports level %d of the data formats, and the cluster \
                 uses level %d. They keep %s: set spec.image to it, or to a later release"""

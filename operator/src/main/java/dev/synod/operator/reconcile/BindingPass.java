@@ -107,12 +107,6 @@ final class BindingPass {
             return new Result(status(allowed, Truth.False, UnreadableObjects.REASON,
                     UnreadableObjects.message(binding.getKind(), unreadable), null), new Outcome.Again(WAIT));
         }
-        if (cluster.tooOld() != null) {
-            tools.secrets().skip(cluster.names(), Key.of(binding));
-            return waiting(allowed, "ClusterTooOld", """
-                    members of the cluster %s have the version %s, but bindings need 0.3.0 or later: ask \
-                    the owners of the cluster to change its spec.image""".formatted(named, cluster.tooOld()));
-        }
         AgentSecrets.Found found =
                 tools.secrets().find(cluster.names(), cluster.uid(), entry, served() == null);
         if (!found.isRead() && served() != null) { // this operator has just become active

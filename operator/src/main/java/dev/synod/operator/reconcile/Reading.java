@@ -11,22 +11,17 @@ import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
-import dev.synod.operator.model.PodHash;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.observe.SpecCheck;
 import dev.synod.operator.observe.UpgradeReader;
 import dev.synod.operator.plan.Desired;
-import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.plan.Upgrade;
 import dev.synod.operator.status.PassResult;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,37 +87,17 @@ record Reading(
         Upgrade upgrade = UpgradeReader.of(cluster, objects.record(), desiredObjects.image());
         // A field that cannot be read has its default here, so other rules would report misleading problems.
         List<String> unreadable = TolerantReading.problems(cluster);
-        List<String> problems = unreadable.isEmpty()
-                ? SpecCheck.problems(cluster, desiredObjects.image(), objects.record())
-                : unreadable;
+        List<String> problems = unreadable.isEmpty() ? SpecCheck.problems(cluster) : unreadable;
         if (!problems.isEmpty()) {
             return new Reading(desiredObjects, objects, true, null, new Obstacle("InvalidSpec",
                     String.join("; ", problems) + ". No pod is changed until this is corrected"));
         }
         try {
-            DesiredObjects kept = keepingMemoryLimit(desiredObjects, objects);
-            Goal goal = new Goal(DesiredReader.of(cluster, kept), upgrade);
-            return new Reading(kept, objects, true, goal, null);
+            Goal goal = new Goal(DesiredReader.of(cluster, desiredObjects), upgrade);
+            return new Reading(desiredObjects, objects, true, goal, null);
         } catch (IllegalArgumentException e) {
             return new Reading(desiredObjects, objects, true, null, e);
         }
-    }
-
-    /**
-     * No member restarts only for a higher default limit. Pods count as well as templates, so that a change
-     * that is taken back does not restart the pods that it has not reached.
-     */
-    private static DesiredObjects keepingMemoryLimit(DesiredObjects desired, ObservedObjects objects) {
-        DesiredObjects previous = desired.withoutHeadroom();
-        List<String> hashes = Stream.of(PodSet.values()).map(previous::podHash).toList();
-        Stream<ObjectMeta> templates =
-                Stream.of(objects.voters(), objects.observers()).filter(Objects::nonNull)
-                        .map(set -> set.getSpec().getTemplate().getMetadata());
-        boolean inUse = Stream.concat(templates, objects.pods().stream().map(Pod::getMetadata))
-                .filter(meta -> meta != null && meta.getAnnotations() != null)
-                .anyMatch(
-                        meta -> hashes.contains(meta.getAnnotations().getOrDefault(PodHash.ANNOTATION, "")));
-        return inUse ? previous : desired;
     }
 
     /** Whether the spec is valid, and the cluster is not paused. */

@@ -28,14 +28,13 @@ import org.jspecify.annotations.Nullable;
  * @param image the desired image; null before the first status
  * @param agentNamespace the Synod namespace for agents; null until it is stored
  * @param versions the releases that members report, by the names of their pods
- * @param tooOld a release of a member that cannot serve bindings; null if there is none
  * @param separateTeams the Synod namespaces of the teams that have their own, by their Kubernetes namespaces.
  *     Several teams may have the same one
  * @param granted by the clients of teams in the access rules, the Synod namespaces that rules name for them
  */
 public record ClusterOffer(Names names, String uid, String version, int voters, Sidecar.Ports ports,
         Agents allowed, boolean isSetUp, @Nullable String image, @Nullable String agentNamespace,
-        Map<String, String> versions, @Nullable String tooOld,
+        Map<String, String> versions,
         Map<String, String> separateTeams, Map<String, Set<String>> granted) implements Summary {
     private static final String ALL = "*";
 
@@ -44,18 +43,16 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
         CoordinationClusterSpec spec = cluster.getSpec();
         CoordinationClusterStatus status = cluster.getStatus();
         Map<String, String> versions = new HashMap<>();
-        String tooOld = null;
         for (var member : status == null ? List.<CoordinationClusterStatus.Member>of() : status.members()) {
             if (member.version() != null) {
                 versions.put(member.name(), member.version());
-                tooOld = AccessObjects.isTooOld(member) ? member.version() : tooOld;
             }
         }
         return new ClusterOffer(Names.of(cluster), Objects.toString(cluster.getMetadata().getUid(), ""),
                 Objects.toString(cluster.getMetadata().getResourceVersion(), ""), spec.voters().replicas(),
                 spec.sidecar().ports(), spec.agents(), status != null && status.clusterId() != null,
                 status == null ? null : status.image(), status == null ? null : status.agentNamespace(),
-                Map.copyOf(versions), tooOld, status == null ? Map.of() : Map.copyOf(status.separateTeams()),
+                Map.copyOf(versions), status == null ? Map.of() : Map.copyOf(status.separateTeams()),
                 granted(spec));
     }
 
@@ -103,7 +100,6 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
         return uid.equals(other.uid) && ports.equals(other.ports) && Objects.equals(image, other.image)
                 && Objects.equals(agentNamespace, other.agentNamespace)
                 && Objects.equals(allowed.podWait(), other.allowed.podWait())
-                && Objects.equals(tooOld, other.tooOld)
                 && withoutSeparateTeams().equals(other.withoutSeparateTeams());
     }
 

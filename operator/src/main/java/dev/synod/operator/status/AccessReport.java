@@ -17,14 +17,6 @@ final class AccessReport {
     /** @param isApplied whether all pods run with this generation of the spec */
     static Fact of(CoordinationClusterSpec spec, List<Member> members, boolean isApplied) {
         AccessPolicy policy = AccessObjects.policy(spec);
-        List<String> old = members.stream().filter(AccessObjects::isTooOld).map(Member::name)
-                .toList();
-        if (policy.hasModesOrPaths() && !old.isEmpty()) {
-            return new Fact(Truth.False, "ImageTooOld", """
-                    the image of %s supports neither spec.access.zookeeper nor the mode Audit: the previous \
-                    rules apply there, and ZooKeeper's port is open to all clients"""
-                    .formatted(String.join(", ", old)));
-        }
         List<Fact> gaps = gaps(policy, spec.sidecar().ports().zookeeper() != null,
                 members.stream().anyMatch(AccessReport::leavesPortOpen));
         if (!gaps.isEmpty()) {

@@ -113,17 +113,11 @@ final class RequestedSecretsTest {
     }
 
     @Test
-    void theSecretOfAgentsIsExemptFromFlaggerAlsoIfAnEarlierReleaseWroteIt() {
+    void theSecretOfAgentsIsExemptFromFlagger() {
         begin();
-        String path = "/api/v1/namespaces/shop/secrets/orders-client";
-        var written = api.stored().get(path);
-        assertThat(api.removeAnnotation("flagger.app/config-tracking", "disabled"))
-                .containsExactly(path);
-        keeper = keeper();
 
-        keep();
-
-        assertThat(api.stored()).containsEntry(path, written);
+        assertThat(api.annotated("flagger.app/config-tracking", "disabled"))
+                .containsExactly("/api/v1/namespaces/shop/secrets/orders-client");
     }
 
     @Test

@@ -185,15 +185,11 @@ public final class ScriptedApi implements AutoCloseable {
         }
     }
 
-    /** Takes this annotation from all objects that have it with this value, and returns their paths. */
-    public List<String> removeAnnotation(String name, String value) {
+    /** The paths of the stored objects that have this annotation. */
+    public List<String> annotated(String name, String value) {
         List<String> paths = new ArrayList<>();
         stored.forEach((path, text) -> {
-            ObjectNode object = tree(text);
-            if (object.at("/metadata/annotations") instanceof ObjectNode all
-                    && all.path(name).asText().equals(value)) {
-                all.remove(name);
-                stored.put(path, object.toString());
+            if (tree(text).at("/metadata/annotations").path(name).asText().equals(value)) {
                 paths.add(path);
             }
         });

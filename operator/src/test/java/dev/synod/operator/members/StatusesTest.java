@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Confirmed.StateSize;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** How the status of members is read, from this release and from older ones. */
@@ -13,7 +12,7 @@ final class StatusesTest {
     private static final long MIB = 1 << 20;
 
     private static StateSize state(MemberStatus.Builder status) {
-        return Statuses.confirmed(new Names("orders", "shop"), status.build(), Map.of()).state();
+        return Statuses.confirmed(new Names("orders", "shop"), status.build()).state();
     }
 
     @Test

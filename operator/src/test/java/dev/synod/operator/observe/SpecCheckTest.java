@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
-import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.RuleCases;
-import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
-import dev.synod.operator.plan.Latch;
-import dev.synod.operator.plan.NotedLevels;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -19,12 +15,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stored cluster is checked as if it were created today. */
 final class SpecCheckTest {
@@ -108,41 +102,6 @@ final class SpecCheckTest {
         String rule = "{clients: [" + clients + "], verbs: [read], prefixes: [" + prefixes + "]}";
         assertThat(problems("orders", "access: {rules: [" + String.join(", ", Collections.nCopies(4, rule))
                 + "]}")).singleElement().asString().contains("at most 1000 rights", "given: 1024");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"access: {rules: [{clients: ['*'], verbs: [read]}]}",
-        "sidecar: {ports: {zookeeper: 2181}}", "storage: {encryptionKeySecret: orders-key}"})
-    void newFeaturesNeedAnImageThatSupportsThem(String spec) {
-        CoordinationCluster cluster = cluster("orders", spec);
-        BootstrapRecord record = new BootstrapRecord(new Latch(new UUID(1, 2), List.of(), true),
-                "synod/sidecar:1", 16 << 20, NotedLevels.ofFirstRelease("synod/sidecar:1"));
-        assertThat(SpecCheck.problems(cluster, "synod/sidecar:1", Optional.of(record))).singleElement()
-                .asString().contains("synod/sidecar:1", "set spec.image");
-        assertThat(SpecCheck.problems(cluster, "synod/sidecar:2", Optional.of(record))).isEmpty();
-        assertThat(
-                SpecCheck.problems(cluster("orders", "voters: {}"), "synod/sidecar:1", Optional.of(record)))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"access: {mode: Audit, rules: [{clients: ['*'], verbs: [read]}]}",
-        "access: {zookeeper: {}}"})
-    void modesAndPathsAreRefusedWhileTheImageOfTheSecondReleaseStays(String spec) {
-        CoordinationCluster cluster = cluster("orders", spec);
-        var record = Optional.of(new BootstrapRecord(new Latch(new UUID(1, 2), List.of(), true),
-                "synod/sidecar:2", 16 << 20, NotedLevels.NONE.with("synod/sidecar:2", 4)));
-        String status = "members: [{name: orders-0, version: %s}, {name: orders-1}]";
-
-        cluster.setStatus(
-                Serialization.unmarshal(status.formatted("0.2.0"), CoordinationClusterStatus.class));
-        assertThat(SpecCheck.problems(cluster, "synod/sidecar:2", record)).singleElement().asString()
-                .contains("spec.access.zookeeper", "synod/sidecar:2", "set spec.image");
-        assertThat(SpecCheck.problems(cluster, "synod/sidecar:3", record)).isEmpty();
-
-        cluster.setStatus(
-                Serialization.unmarshal(status.formatted("0.3.0"), CoordinationClusterStatus.class));
-        assertThat(SpecCheck.problems(cluster, "synod/sidecar:2", record)).isEmpty();
     }
 
     /** Two volumes with one name would make the API server refuse the pods. */

@@ -136,10 +136,10 @@ final class BootstrapTest {
     void firstVolumesAreFormattedThenLatchedThenActivated() {
         assertThat(started(Scene.empty(), Scene.empty(), Scene.empty()).action())
                 .isEqualTo(new Action.Format(Slot.voter(0), V0));
-        assertThat(beginning(formatted(V0), Scene.empty(), formatted(V2)).action())
+        assertThat(started(withState(V0), Scene.empty(), withState(V2)).action())
                 .isEqualTo(new Action.Format(Slot.voter(1), V1));
-        assertWaits(beginning(formatted(V0), formatted(V1)), Reason.Bootstrapping);
-        Scene scene = beginning(formatted(V0), formatted(V1), formatted(V2));
+        assertWaits(started(withState(V0), withState(V1)), Reason.Bootstrapping);
+        Scene scene = started(withState(V0), withState(V1), withState(V2));
         assertThat(scene.action()).isEqualTo(new Action.SetLatch());
         scene.latch = new Latch(Scene.CLUSTER, List.of(V0, V1, V2), true);
         scene.observers = new Replicas(0, Scene.SIZE);
@@ -152,25 +152,23 @@ final class BootstrapTest {
         Scene scene = beginning(Scene.empty(5), Scene.empty(4), Scene.empty(5));
         assertThat(scene.action())
                 .isEqualTo(new Action.NoteStart(new Latch.Start(4, Scene.NOON.toEpochMilli() * 1_000)));
-        scene.firstRevision = new FirstRevision(OptionalLong.of(77), true);
+        scene.firstRevision = new FirstRevision(OptionalLong.of(77));
         assertThat(scene.action()).isEqualTo(new Action.NoteStart(new Latch.Start(4, 77)));
     }
 
     @Test
-    void anOlderImageStartsWithoutAStateUnlessTheSpecSetsTheFirstRevision() {
-        Scene scene = beginning(Scene.empty(), Scene.empty(0), Scene.empty());
-        assertThat(scene.action()).isEqualTo(new Action.Format(Slot.voter(0), V0));
-        assertThat(scene.decision().message()).contains("Fencing tokens start at 1");
-        scene.firstRevision = new FirstRevision(OptionalLong.empty(), true);
-        assertBlocked(scene, Reason.ImageTooOld, "remove spec.bootstrap.firstRevision");
+    void noClusterIsCreatedWithAnImageThatIsTooOld() {
+        Scene scene = beginning(Scene.empty(), Scene.ofRelease("0.9.0", Scene.empty()), Scene.empty());
+        assertBlocked(scene, Reason.ImageTooOld, "0.10.0 or later");
         assertThat(scene.wantsHash("newer").action()).isEqualTo(Scene.delete(Slot.voter(1)));
     }
 
     @Test
     void theLatchIsSetOnlyIfAllVotersHaveTheSameState() {
-        assertBlocked(started(withState(V0), Scene.empty(0), Scene.empty(0)), Reason.ImageTooOld, "voter 1");
+        assertBlocked(started(withState(V0), Scene.empty(3), Scene.empty(3)), Reason.ImageTooOld, "voter 1");
         assertBlocked(started(withState(V0), formatted(V1), withState(V2)), Reason.VolumeTaken, "voter 1");
-        assertBlocked(beginning(formatted(V0), formatted(V1), withState(V2)), Reason.VolumeTaken, "voter 2");
+        assertBlocked(beginning(formatted(V0), formatted(V1), formatted(V2)), Reason.VolumeTaken, "voter 0");
+        assertBlocked(beginning(Scene.empty(), Scene.empty(), withState(V2)), Reason.VolumeTaken, "voter 2");
         assertThat(started(withState(V0), withState(V1), withState(V2)).action())
                 .isEqualTo(new Action.SetLatch());
     }
@@ -188,7 +186,7 @@ final class BootstrapTest {
     /** For example because no node has enough resources for the third pod. */
     @Test
     void aRequestForFewerVotersDuringTheCreationIsAnsweredWithWhatToDo() {
-        Scene scene = beginning(formatted(V0), formatted(V1));
+        Scene scene = started(withState(V0), withState(V1));
         assertThat(scene.decision().message()).isEqualTo("the pod of voter 2 does not respond yet");
         assertThat(scene.wants(1, 0).decision().message())
                 .startsWith("the pod of voter 2 does not respond yet")

@@ -61,7 +61,7 @@ final class Mishaps {
         world = new World(new SplittableRandom(seed).nextLong(), Scene.of(3, 0).desired());
         nodes = new Nodes(world);
         world.image = Image.GOOD.name();
-        world.levels = new Confirmed.Levels(LEVEL, LEVEL, Set.of());
+        world.levels = new Confirmed.Levels(LEVEL, LEVEL);
         world.scheduler = () -> nodes.schedule(Image.valueOf(world.desired.image()), spread);
         spread = world.random.nextBoolean();
         fromBackup = world.random.nextBoolean();

@@ -121,6 +121,13 @@ final class Scene {
                 ObservedMember.Electorate.NONE, false, "", "", startLevelMax, Slowness.NONE);
     }
 
+    /** The same member, which reports this version. */
+    static ObservedMember ofRelease(String version, ObservedMember it) {
+        return new ObservedMember(it.phase(), it.id(), it.cluster(), it.activated(), it.ready(), it.applied(),
+                it.log(), it.electorate(), it.diskFull(), version, it.fault(), it.startLevelMax(),
+                it.slowness());
+    }
+
     /** A member whose log ends with the last applied entry. */
     static ObservedMember member(Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated,
             boolean ready, long applied) {

@@ -53,14 +53,6 @@ final class StateMemoryTest {
     }
 
     @Test
-    void withoutAQuorumMembersGetNoSizeThatTheirReleaseMayRefuse() {
-        Scene scene = Scene.of(3, 0).wantsState(512 * MIB).withoutQuorum();
-        scene.claims.replaceAll((slot, claim) -> new Observed.Claim("large", 4_096 * MIB, false, false));
-        Scene.assertWaits(scene, Reason.QuorumLost);
-        assertThat(scene.provisioned(320 * MIB).action()).isEqualTo(provide(512));
-    }
-
-    @Test
     void aStateDoesNotGrowOnVolumesThatCannotHoldIt() {
         Scene scene = Scene.of(3, 0).wantsState(64 * MIB);
         scene.claims.put(Slot.voter(1), new Observed.Claim("small", 255 * MIB, false, false));

@@ -3,13 +3,11 @@ package dev.synod.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.plan.Confirmed.Levels;
-import dev.synod.operator.plan.ObservedMember.Slowness;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -23,6 +21,7 @@ final class UpgradeTest {
     private static final Desired SCALED = Scene.of(3, 0).wants(5, 0).desired();
     private static final Decision SCALES = Scene.of(3, 0).wants(5, 0).decision();
     private static final NotedLevels UPGRADED = NotedLevels.ofFirstRelease(OLD).with(Scene.PINNED, 2);
+    private static final NotedLevels SIX = UPGRADED.with(Scene.PINNED, 6).raisedTo(6);
 
     private static Observed seen(int inUse, int supported) {
         return seen(Scene.of(3, 0), inUse, supported);
@@ -34,8 +33,7 @@ final class UpgradeTest {
         return new Observed(seen.latch(), seen.image(), seen.provisionedBytes(), seen.voters(),
                 seen.observers(), seen.pods(), seen.claims(), seen.members(),
                 new Confirmed(old.epoch(), old.established(), old.members(), old.leader(), old.decided(),
-                        old.state(), new Levels(inUse, supported,
-                                inUse > supported ? Set.of(Slot.voter(2)) : Set.of())),
+                        old.state(), new Levels(inUse, supported)),
                 null, seen.attempts(), new TreeMap<>(), Scene.NOON);
     }
 
@@ -53,7 +51,7 @@ final class UpgradeTest {
     void theLevelIsRaisedOnceTheClusterWasReadyForLongEnough() {
         Upgrade tooEarly = by(UPGRADED, OptionalInt.empty(), ROLLED.plusSeconds(1));
         assertThat(Planner.next(DESIRED, tooEarly, seen(1, 2))).isEqualTo(SETTLED);
-        assertThat(tooEarly.raisesAt(new Levels(1, 2, Set.of()))).contains(Scene.NOON.plusSeconds(1));
+        assertThat(tooEarly.raisesAt(new Levels(1, 2))).contains(Scene.NOON.plusSeconds(1));
         Upgrade due = by(UPGRADED, OptionalInt.empty(), ROLLED);
         assertRaises(Planner.next(DESIRED, due, seen(1, 2)), 2);
         assertThat(Planner.next(DESIRED, due, seen(1, 1))).as("a member does not support it")
@@ -88,75 +86,86 @@ final class UpgradeTest {
 
     @Test
     void anImageThatCannotReadTheVolumesIsRefusedWithWhatToDo() {
-        assertThat(UPGRADED.isTooOld(OLD)).isFalse();
-        NotedLevels raised = UPGRADED.raisedTo(2);
+        NotedLevels upgraded = NotedLevels.NONE.with(OLD, 6).with(Scene.PINNED, 7).raisedTo(6);
+        assertThat(upgraded.isTooOld(OLD)).isFalse();
+        NotedLevels raised = upgraded.raisedTo(7);
         assertThat(raised.isTooOld(OLD)).isTrue();
         assertThat(raised.isTooOld(Scene.PINNED)).isFalse();
         assertThat(raised.isTooOld("never:seen")).isFalse();
         Upgrade back = new Upgrade(raised, Optional.empty(), Optional.of(OLD), OptionalInt.empty(), AFTER,
                 Optional.empty());
-        assertThat(Planner.next(DESIRED, back, seen(2, 2))).isInstanceOfSatisfying(Decision.Blocked.class,
+        assertThat(Planner.next(DESIRED, back, seen(7, 7))).isInstanceOfSatisfying(Decision.Blocked.class,
                 blocked -> {
                     assertThat(blocked.reason()).isEqualTo(Reason.ImageTooOld);
-                    assertThat(blocked.message()).contains(OLD, "level 1", "level 2", Scene.PINNED);
+                    assertThat(blocked.message()).contains(OLD, "level 6", "level 7", Scene.PINNED);
                 });
+    }
+
+    private static Scene running(Scene scene, String version, int... voters) {
+        for (int voter : voters) {
+            Slot slot = Slot.voter(voter);
+            scene.says(slot,
+                    Scene.ofRelease(version, Objects.requireNonNull(scene.observed().members().get(slot))));
+        }
+        return scene;
+    }
+
+    private static void assertTooOld(Decision decision, String... words) {
+        assertThat(decision).isInstanceOfSatisfying(Decision.Blocked.class, blocked -> {
+            assertThat(blocked.reason()).isEqualTo(Reason.ImageTooOld);
+            assertThat(blocked.message()).contains("0.10.0 or later").contains(words);
+        });
     }
 
     @Test
     void anUnknownImageIsRefusedWhenItsFirstPodShowsThatItIsTooOld() {
-        Upgrade upgrade = new Upgrade(UPGRADED.raisedTo(2), Optional.of("old:2"), Optional.empty(),
-                OptionalInt.empty(), AFTER, Optional.empty());
-        assertThat(Planner.next(SCALED, upgrade, seen(2, 1))).isInstanceOfSatisfying(Decision.Act.class,
+        Upgrade upgrade = new Upgrade(SIX, Optional.of("old:2"), Optional.empty(), OptionalInt.empty(), AFTER,
+                Optional.empty());
+        Observed tried = seen(running(Scene.of(3, 0), "0.9.0", 2), 6, 6);
+        assertThat(Planner.next(SCALED, upgrade, tried)).isInstanceOfSatisfying(Decision.Act.class,
                 act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2", 1)));
-        assertThat(Planner.next(SCALED, upgrade, seen(2, 2))).isEqualTo(SCALES);
-        assertThat(Planner.next(Scene.of(3, 0).wants(5, 0).wantsHash("newer").desired(), upgrade, seen(2, 1)))
+        assertThat(Planner.next(SCALED, upgrade, seen(running(Scene.of(3, 0), "0.10.0-SNAPSHOT", 2), 6, 6)))
+                .isEqualTo(SCALES);
+        assertThat(Planner.next(Scene.of(3, 0).wants(5, 0).wantsHash("newer").desired(), upgrade, tried))
                 .as("that pod runs an earlier image").isEqualTo(SCALES);
-        assertThat(Planner.next(SCALED, by(UPGRADED.raisedTo(2), OptionalInt.empty(), ROLLED), seen(2, 1)))
+        assertThat(Planner.next(SCALED, by(SIX, OptionalInt.empty(), ROLLED), tried))
                 .as("it is rolled back already").isEqualTo(SCALES);
+
+        Upgrade refused = new Upgrade(SIX.with("old:2", 1), Optional.empty(), Optional.of("old:2"),
+                OptionalInt.empty(), AFTER, Optional.empty());
+        assertTooOld(Planner.next(DESIRED, refused, seen(6, 6)), "old:2", Scene.PINNED);
     }
 
     @Test
-    void anImageOfTheSecondReleaseIsRefusedAtLevelFiveBeforeItsMemberIsReplaced() {
-        Scene scene = Scene.of(3, 0);
-        ObservedMember was = Objects.requireNonNull(scene.observed().members().get(Slot.voter(2)));
-        scene.says(Slot.voter(2),
-                new ObservedMember(ObservedMember.Phase.FAULTY, was.id(), was.cluster(), true,
-                        false, 0, was.log(), was.electorate(), false, "0.2.0", "the snapshot is damaged", 1,
-                        Slowness.NONE));
-        Upgrade upgrade = new Upgrade(UPGRADED.with(Scene.PINNED, 5).raisedTo(5), Optional.of("old:2"),
-                Optional.empty(), OptionalInt.empty(), AFTER, Optional.empty());
-        assertThat(Planner.next(DESIRED, upgrade, seen(scene, 5, 5))).isInstanceOfSatisfying(
-                Decision.Act.class,
-                act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2", 4)));
+    void membersThatAreAllTooOldAreOnlyStopped() {
+        Scene scene = running(Scene.of(3, 0), "0.9.0", 0, 1, 2);
+        assertTooOld(scene.decision(), "0.9.0", "spec.hibernate");
+        assertTooOld(scene.wantsHash("newer").decision(), "0.9.0");
+        scene.hibernate = true;
+        assertThat(scene.action()).isEqualTo(new Action.Scale(PodSet.VOTERS, 0));
+    }
+
+    @Test
+    void aSingleMemberThatIsTooOldGetsAnotherImage() {
+        Scene scene = running(Scene.of(1, 0), "0.9.0", 0);
+        assertTooOld(scene.decision(), "0.9.0");
+        assertThat(scene.wantsHash("newer").action()).isEqualTo(Scene.delete(Slot.voter(0)));
     }
 
     @Test
     void anUnknownImageThatExitsAtLevelSixIsRefusedAndItsPodIsRecreated() {
-        NotedLevels six = UPGRADED.with(Scene.PINNED, 6).raisedTo(6);
-        Upgrade rolling = new Upgrade(six, Optional.of("old:7"), Optional.empty(), OptionalInt.empty(), AFTER,
+        Upgrade rolling = new Upgrade(SIX, Optional.of("old:7"), Optional.empty(), OptionalInt.empty(), AFTER,
                 Optional.empty());
         Scene tried = Scene.of(3, 0).pod(Slot.voter(2), "h", Observed.SidecarState.TOO_OLD, false);
         assertThat(Planner.next(DESIRED, rolling, seen(tried, 6, 6))).isInstanceOfSatisfying(
                 Decision.Act.class,
                 act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:7", 5)));
 
-        Upgrade refused = new Upgrade(six.with("old:7", 5), Optional.empty(), Optional.of("old:7"),
+        Upgrade refused = new Upgrade(SIX.with("old:7", 5), Optional.empty(), Optional.of("old:7"),
                 OptionalInt.empty(), AFTER, Optional.empty());
         Scene left = Scene.of(3, 0).pod(Slot.voter(2), "refused", Observed.SidecarState.TOO_OLD, false);
         assertThat(Planner.next(DESIRED, refused, seen(left, 6, 6))).isInstanceOfSatisfying(
                 Decision.Act.class, act -> assertThat(act.action()).isInstanceOf(Action.DeletePod.class));
-    }
-
-    @Test
-    void aStateOfMoreThan256MibWaitsForLevelFive() {
-        Desired large = Scene.of(3, 0).wantsState(300 << 20).desired();
-        NotedLevels four = UPGRADED.with(Scene.PINNED, 5).raisedTo(4);
-        assertThat(Planner.next(large, by(four, OptionalInt.of(4), ROLLED), seen(4, 5)).message())
-                .contains("stays at 16Mi", "level 5", "300Mi");
-        assertRaises(Planner.next(large, by(four, OptionalInt.empty(), ROLLED), seen(4, 5)), 5);
-        assertThat(Planner.next(large, by(four.raisedTo(5), OptionalInt.empty(), ROLLED), seen(5, 5)))
-                .isInstanceOfSatisfying(Decision.Act.class,
-                        act -> assertThat(act.action()).isEqualTo(new Action.ProvideMemory(300 << 20)));
     }
 
     @Test

@@ -170,7 +170,7 @@ final class BackupPassTest {
                 .endsWith("cannot list s3://backups/shop/orders/");
         assertThat(api.stored()).doesNotContainKeys(SET, SCHEDULE);
 
-        ends(JOB, 0, "restored a.backup", "Complete");
+        ends(JOB, 0, "result=restored a.backup\nrestored=true", "Complete");
         assertThat(stored(RECORD).at("/data/initialised").asText()).isEqualTo("true");
         assertThat(stored(SET).at("/spec/replicas").asInt()).as("others copy the state").isOne();
         assertThat(api.stored()).containsKey(SCHEDULE).doesNotContainKey(JOB);
@@ -337,7 +337,7 @@ final class BackupPassTest {
         String id = stored(RECORD).at("/data/clusterId").asText();
         assertThat(stored(JOB).toString()).contains("--cluster-id=" + id);
         assertThat(api.stored()).doesNotContainKey(SET);
-        ends(JOB, 0, "restored a.backup", "Complete");
+        ends(JOB, 0, "result=restored a.backup\nrestored=true", "Complete");
         assertThat(stored(RECORD).at("/data/clusterId").asText()).isEqualTo(id);
         assertThat(api.stored()).containsKey(SET).doesNotContainKey(JOB);
     }
@@ -361,7 +361,7 @@ final class BackupPassTest {
     void theSuccessOfAJobDoesNotCountForAnotherClaim() {
         apply(RESTORE);
         api.has(CLAIM, null);
-        ends(JOB, 0, "restored a.backup", "Complete");
+        ends(JOB, 0, "result=restored a.backup\nrestored=true", "Complete");
         assertThat(stored(RECORD).at("/data/initialised").asText()).isEqualTo("restoring");
         assertThat(stored(JOB).has("status")).isFalse();
         assertThat(api.stored()).containsKey(CLAIM).doesNotContainKey(SET);

@@ -337,12 +337,6 @@ final class BindingPassTest {
     }
 
     @Test
-    void membersOfAnEarlierReleaseAreReported() {
-        assertThat(pass(cluster("{namespace: billing}", "0.2.0")).problem())
-                .contains("version 0.2.0", "spec.image");
-    }
-
-    @Test
     void aNewBindingWhoseObjectsCannotBeWrittenHasTheReasonInItsStatus() {
         CoordinationCluster cluster = kept("{namespace: billing}");
         api.answers("POST", 500);
@@ -371,19 +365,11 @@ final class BindingPassTest {
     }
 
     @Test
-    void theObjectsOfABindingAreExemptFromFlaggerAlsoIfAnEarlierReleaseWroteThem() {
-        CoordinationCluster cluster = kept("{namespace: billing}");
-        binding.setStatus(pass(cluster));
-        var written = api.stored();
-        assertThat(api.removeAnnotation("flagger.app/config-tracking", "disabled"))
+    void theObjectsOfABindingAreExemptFromFlagger() {
+        pass(kept("{namespace: billing}"));
+
+        assertThat(api.annotated("flagger.app/config-tracking", "disabled"))
                 .contains(OF_BINDING, SETTINGS_OF_BINDING);
-
-        api.answers("PUT", 403, 403);
-        assertThat(pass(cluster)).as("a refusal does not degrade it").isEqualTo(binding.getStatus());
-        now = now.plus(Duration.ofHours(1));
-        assertThat(pass(kept("{namespace: billing}"))).isEqualTo(binding.getStatus());
-
-        assertThat(api.stored()).isEqualTo(written);
     }
 
     @Test

@@ -7,7 +7,6 @@ import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.members.MemberAdmin;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Flagger must not copy the objects that the manifest of an agent names. */
@@ -19,29 +18,19 @@ final class FlaggerTest {
             spec:
               voters: {replicas: 3}
               access: {rules: [{clients: ['agent:billing'], verbs: [read]}]}""", CoordinationCluster.class);
-    private Instant now = Instant.parse("2026-11-23T12:00:00Z");
+    private final Instant now = Instant.parse("2026-11-23T12:00:00Z");
 
     @Test
-    void anUpgradeExemptsTheObjectsOfAgentsAndWritesNothingElse() {
+    void onlyTheObjectsOfAgentsAreExempt() {
         try (ScriptedApi api = new ScriptedApi(); MemberAdmin members = new MemberAdmin()) {
             Passes passes = new Passes(members, () -> now, () -> true, () -> 0);
             for (int pass = 0; pass < 5; pass++) {
                 passes.run(api, cluster);
             }
-            var written = api.stored();
-            assertThat(written).containsKey("/apis/apps/v1/namespaces/shop/statefulsets/orders");
-            List<String> exempt = api.removeAnnotation("flagger.app/config-tracking", "disabled");
-            assertThat(exempt).containsExactly(SHOP + "configmaps/orders-synod-namespace",
-                    SHOP + "secrets/orders-client", SHOP + "secrets/orders-client-billing");
-            api.requests.clear();
-            now = now.plusSeconds(10);
-
-            passes.run(api, cluster);
-            passes.run(api, cluster);
-
-            assertThat(api.requests).map(ScriptedApi.Request::path)
-                    .containsExactlyInAnyOrderElementsOf(exempt);
-            assertThat(api.stored()).isEqualTo(written);
+            assertThat(api.stored()).containsKey("/apis/apps/v1/namespaces/shop/statefulsets/orders");
+            assertThat(api.annotated("flagger.app/config-tracking", "disabled")).containsExactly(
+                    SHOP + "configmaps/orders-synod-namespace", SHOP + "secrets/orders-client",
+                    SHOP + "secrets/orders-client-billing");
         }
     }
 }

@@ -27,7 +27,6 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -163,29 +162,6 @@ final class PassTest {
                 .getSpec().getTemplate().getSpec().getContainers().getFirst();
         assertThat(sidecar.getImage()).isEqualTo("synod/sidecar:1");
         assertThat(sidecar.getResources().getLimits()).containsEntry("memory", new Quantity("464Mi"));
-    }
-
-    @Test
-    void membersOfAnEarlierOperatorGetTheHigherMemoryLimitWithTheirNextImage() {
-        CoordinationCluster cluster = read("spec: {image: 'synod/sidecar:1'}");
-        StatefulSet earlier = desired(cluster).withoutHeadroom().set(PodSet.VOTERS, 3, "1Gi");
-        api.has(SETS + "orders", earlier);
-        assertThat(memoryLimitAfterAPass(cluster)).isEqualTo("256Mi");
-        assertThat(memoryLimitAfterAPass(read("spec: {image: 'synod/sidecar:2'}"))).isEqualTo("288Mi");
-
-        var template = earlier.getSpec().getTemplate();
-        api.has("/api/v1/namespaces/shop/pods/orders-0", new PodBuilder()
-                .withNewMetadataLike(template.getMetadata()).withName("orders-0").withUid("pod-0")
-                .endMetadata()
-                .withSpec(template.getSpec()).build());
-        assertThat(memoryLimitAfterAPass(cluster)).as("the image is taken back").isEqualTo("256Mi");
-    }
-
-    private String memoryLimitAfterAPass(CoordinationCluster cluster) {
-        decision(cluster);
-        return String.valueOf(api.client.apps().statefulSets().inNamespace("shop").withName("orders").get()
-                .getSpec().getTemplate().getSpec().getContainers().getFirst().getResources().getLimits()
-                .get("memory"));
     }
 
     @Test

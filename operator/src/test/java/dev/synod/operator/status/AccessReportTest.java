@@ -32,7 +32,7 @@ final class AccessReportTest {
         "RULES, zookeeper: {mode: Audit} | zookeeper: 2181 | Audit             | ZooKeeper",
     })
     void theConditionNamesWhatIsOpen(String access, String ports, String reason, String message) {
-        Fact fact = report(access, ports, "0.3.0", true);
+        Fact fact = report(access, ports, "0.10.0", true);
 
         assertThat(fact.truth()).isEqualTo(reason.equals("Enforced") ? Truth.True : Truth.False);
         assertThat(fact.reason()).isEqualTo(reason);
@@ -49,11 +49,6 @@ final class AccessReportTest {
 
     @Test
     void rulesAreNotReportedAsEnforcedWhileAMemberMayLackThem() {
-        assertThat(report("RULES", "", "0.3.0", false).truth()).isEqualTo(Truth.Unknown);
-        assertThat(report("RULES", "", "0.2.0", true).truth()).isEqualTo(Truth.True);
-
-        Fact old = report("RULES, zookeeper: {}", "zookeeper: 2181", "0.2.0", true);
-        assertThat(old.reason()).isEqualTo("ImageTooOld");
-        assertThat(old.message()).contains("orders-0", "open to all");
+        assertThat(report("RULES", "", "0.10.0", false).truth()).isEqualTo(Truth.Unknown);
     }
 }

@@ -192,7 +192,7 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
     }
 
     /** Whether a text can be the value of {@code path} or {@code check}. */
-    public static boolean isPath(String text) {
+    private static boolean isPath(String text) {
         return text.matches("/[!-~&&[^;\"']]{0,511}");
     }
 

@@ -54,11 +54,6 @@ public record AccessPolicy(List<AccessRule> rules, boolean audits, @Nullable Zoo
         return !rules.isEmpty() || zookeeper != null;
     }
 
-    /** Whether members of release 0.2.0 refuse the file. */
-    public boolean hasModesOrPaths() {
-        return auditsNames() || zookeeper != null;
-    }
-
     /** Whether calls for names that no rule allows are only logged. */
     public boolean auditsNames() {
         // A cluster that only tries rules for ZooKeeper's port must not lose its names by that.

@@ -18,8 +18,18 @@ public final class SettingFlags {
     public static List<String> of(Map<String, String> tuning) {
         return tuning.entrySet().stream().map(field -> "--%s=%s"
                 .formatted(field.getKey().replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT),
-                        Durations.forEveryRelease(field.getValue())))
+                        inOneUnit(field.getValue())))
                 .toList();
+    }
+
+    /**
+     * Converts a duration to milliseconds, unless it is a whole number of ms, s or m. Members read every
+     * form, but another text in their flags would restart them.
+     */
+    private static String inOneUnit(String text) {
+        return text.matches("[0-9]{1,9}(ms|s|m)")
+                ? text
+                : Durations.parse(text).map(duration -> duration.toMillis() + "ms").orElse(text);
     }
 
     /** Returns the member's variable for a field, such as {@code SYNOD_POLLING} for {@code polling}. */

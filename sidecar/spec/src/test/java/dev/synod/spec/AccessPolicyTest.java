@@ -17,7 +17,6 @@ final class AccessPolicyTest {
     void rulesForNamesGiveTheAdministratorAllRightsInLinesThatEveryReleaseReads() {
         var policy = new AccessPolicy(NAMES, false, null);
 
-        assertThat(policy.hasModesOrPaths()).isFalse();
         assertThat(policy.file()).isEqualTo("""
                 # Written from spec.access
                 application * *

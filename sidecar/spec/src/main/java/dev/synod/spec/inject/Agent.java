@@ -1,5 +1,6 @@
 package dev.synod.spec.inject;
 
+import dev.synod.spec.OldestRelease;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -26,18 +27,22 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
         this(source, image, ports, synodNamespace, resources, arguments, "", null);
     }
 
-    /** Returns the same with a known version. */
-    public Agent withVersion(String reported) {
+    /**
+     * Returns the same with the version that members with its image report.
+     *
+     * @throws InjectionException if that release is too old
+     */
+    public Agent withVersion(String reported) throws InjectionException {
+        if (OldestRelease.refuses(reported)) {
+            throw new InjectionException(
+                    OldestRelease.refusal("the agent's image %s (release %s)".formatted(image, reported)));
+        }
         return new Agent(source, image, ports, synodNamespace, resources, arguments, reported, usualWait);
     }
 
     /** Returns the same with another way to wait, or with the default for null. */
     public Agent withWait(@Nullable Wait other) {
         return new Agent(source, image, ports, synodNamespace, resources, arguments, version, other);
-    }
-
-    boolean isOfRelease(String minor) {
-        return knownVersion().startsWith(minor + ".");
     }
 
     /** Agents before release 0.11.0 do not. An unknown release is treated as the current one. */

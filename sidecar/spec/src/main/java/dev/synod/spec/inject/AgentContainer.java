@@ -14,14 +14,11 @@ final class AgentContainer {
 
     private static final String TLS_FOLDER = "/etc/synod/tls";
     private static final String LIVE = "/healthz/live";
-    /**
-     * Passes when the agent has reached a member, or an earlier agent of its pod has. Agents before release
-     * 0.3.0 pass /healthz/started at once, but they ignore this query, and so wait until they are ready.
-     */
+    /** Passes when the agent has reached a member, or an earlier agent of its pod has. */
     private static final String REACHED = "/healthz/ready?or=started";
     /**
      * So many failures take more than eleven days. A pod that was ready stays so, also if its agent answers
-     * late, or is of a release before 0.3.0 and has lost its members.
+     * late.
      */
     private static final int NEVER_UNREADY = 1_000_000;
     /** Without a startup probe, only this delay keeps the liveness probe from ending a slow start. */

@@ -26,16 +26,12 @@ public final class FinishHook {
         return sleep.find() ? Integer.parseInt(sleep.group(1)) : 0;
     }
 
-    /**
-     * Gives a container the hook, and returns false if it keeps its own.
-     *
-     * @param canSleep false for an agent of release 0.5, which would answer without the sleep
-     */
-    static boolean add(Object container, boolean canSleep) {
+    /** Gives a container the hook, and returns false if it keeps its own. */
+    static boolean add(Object container) {
         Map<String, Object> lifecycle = Fields.createdObject(Fields.object(container), "lifecycle");
         Map<String, Object> own = Fields.object(lifecycle, "preStop");
         Matcher sleep = sleep(own);
-        if (!own.isEmpty() && (!sleep.matches() || !canSleep)) {
+        if (!own.isEmpty() && !sleep.matches()) {
             return false;
         }
         lifecycle.put("preStop", Fields.of("httpGet",

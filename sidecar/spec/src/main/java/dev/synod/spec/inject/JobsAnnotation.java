@@ -30,7 +30,6 @@ final class JobsAnnotation {
     private final Map<String, Object> agent;
     private final Agent.Ports ports;
     private final boolean isRepeated;
-    private final boolean hasOldAgent;
     private final boolean sendsSecret;
 
     /**
@@ -44,7 +43,6 @@ final class JobsAnnotation {
         this.applications = Fields.list(spec, "containers");
         this.agent = agent;
         this.ports = settings.ports();
-        this.hasOldAgent = settings.isOfRelease("0.5");
         this.sendsSecret = settings.sendsJobSecret();
     }
 
@@ -92,7 +90,7 @@ final class JobsAnnotation {
                 parse().stream().map(job -> job.finishingByDefaultWithin(finishSeconds)).toList();
         for (HttpJob job : jobs) {
             check(job);
-            lines.add(job.line() + (job.check().isEmpty() ? readinessCheck(job.port()) : ""));
+            lines.add(job.line());
             if (!job.settings().warning().isEmpty()) {
                 warnings.add("in the job %s, %s".formatted(job.name(), job.settings().warning()));
             }
@@ -151,13 +149,6 @@ final class JobsAnnotation {
     }
 
     private void check(HttpJob job) throws InjectionException {
-        if (hasOldAgent && job.line().matches("(?s).* (signal|method|header|replica)=.*")) {
-            throw new InjectionException(
-                    """
-                            the job %s has signal, method, header or replica, with which an agent of \
-                            release 0.5 would not start; upgrade the cluster first"""
-                            .formatted(job.name()));
-        }
         if (ports.includes(job.port())) {
             throw new InjectionException(
                     "the job %s has the port %s, which the agent uses; name the port of the application"
@@ -189,14 +180,6 @@ final class JobsAnnotation {
         return Math.clamp(graceSeconds(spec) - sleep - REST_SECONDS, 0, Duration.ofDays(1).toSeconds());
     }
 
-    /** An agent of release 0.5.0 does not read the variable with the probes. */
-    private String readinessCheck(int port) {
-        String probes = Fields.text(Fields.named(Fields.list(agent, "env"), PodProbe.VARIABLE), "value");
-        return PodProbe.readiness(PodProbe.parseAll(probes), port)
-                .filter(probe -> probe.headers().isEmpty() && HttpJob.isPath(probe.path()))
-                .map(probe -> " check=" + probe.path()).orElse("");
-    }
-
     private void delayTermination(List<HttpJob> jobs, List<String> warnings) throws InjectionException {
         boolean taken = ports.includes(FinishHook.PORT) || Stream.concat(
                 jobs.stream().map(job -> Integer.toString(job.port())),
@@ -210,7 +193,7 @@ final class JobsAnnotation {
         }
         for (Object container : applications) {
             // A mesh may have redirected the hook of the earlier call.
-            if (!FinishHook.add(container, !hasOldAgent) && !isRepeated) {
+            if (!FinishHook.add(container) && !isRepeated) {
                 warnings.add("""
                         the container %s keeps its own preStop hook, so it gets TERM during a run; \
                         the run can finish only if it then completes its requests"""

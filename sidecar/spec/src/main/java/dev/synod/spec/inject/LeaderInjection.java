@@ -304,9 +304,7 @@ public final class LeaderInjection {
     }
 
     private String argument(String annotation) {
-        return annotation.equals(TTL) || annotation.equals(DRAIN)
-                ? Durations.forEveryRelease(value(annotation))
-                : value(annotation).replace("$", "$$"); // Kubernetes reads $$ as $
+        return value(annotation).replace("$", "$$"); // Kubernetes reads $$ as $
     }
 
     private static String flag(String annotation) {

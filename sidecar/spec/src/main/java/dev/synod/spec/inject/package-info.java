@@ -4,7 +4,7 @@
  * <p>In: the settings of the agent, and a pod or a workload as maps and lists. Out: the same maps and lists,
  * with the agent. They keep all fields that this release does not know.
  *
- * <p>It may use only {@code java.base} and the quantities of the schema.
+ * <p>It may use only {@code java.base}, the quantities of the schema, and the oldest accepted release.
  */
 @NullMarked
 package dev.synod.spec.inject;

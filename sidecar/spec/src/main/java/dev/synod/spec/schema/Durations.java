@@ -28,15 +28,4 @@ public final class Durations {
         return Optional
                 .of(Duration.ofSeconds(secondsAndNanos[0].longValue(), secondsAndNanos[1].longValue()));
     }
-
-    /**
-     * Returns a duration in a form that sidecars of every release read: before 0.5.0, only a whole number of
-     * ms, s or m. Such a text stays as it is, because another text would restart the pods. So does a text
-     * that is not a duration.
-     */
-    public static String forEveryRelease(String text) {
-        return text.matches("[0-9]{1,9}(ms|s|m)")
-                ? text
-                : parse(text).map(duration -> duration.toMillis() + "ms").orElse(text);
-    }
 }

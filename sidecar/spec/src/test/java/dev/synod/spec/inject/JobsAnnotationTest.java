@@ -42,9 +42,12 @@ final class JobsAnnotationTest {
         assertThat(admit(JOB + "\n other\tschedule=\"0 3 * * *\" port=81 path=/$(A)\n")).isEmpty();
 
         assertThat(Fields.list(sidecar(), "args")).endsWith(
-                "--jobs=" + JOB + " finish-within=25s check=/up;"
+                "--jobs=" + JOB + " finish-within=25s;"
                         + "other schedule=\"0 3 * * *\" port=81 path=/$$(A) finish-within=25s",
                 "--jobs-namespace=$(SYNOD_NAMESPACE)");
+        Object probes = Fields.named(Fields.list(sidecar(), "env"), PodProbe.VARIABLE);
+        assertThat(PodProbe.readiness(PodProbe.parseAll(Fields.text(probes, "value")), 80))
+                .map(PodProbe::path).contains("/up");
         assertThat(Fields.object(sidecar(), "lifecycle")).asString().contains("synod-resign");
     }
 
@@ -104,7 +107,7 @@ final class JobsAnnotationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.9.0, true", "0.10.0-SNAPSHOT, true", "0.11.0, false", "1.0.0, false"})
+    @CsvSource({"0.10.0-SNAPSHOT, true", "0.11.0, false", "1.0.0, false"})
     void anAgentThatDoesNotSendTheSecretGetsAWarning(String version, boolean warns)
             throws InjectionException {
         annotations.put("synod.dev/jobs", JOB);
@@ -273,14 +276,8 @@ final class JobsAnnotationTest {
     }
 
     @Test
-    void anAgentOfThePreviousReleaseGetsNothingThatItCannotDo() throws InjectionException {
-        Agent old = AGENT.withImage("synod/sidecar:0.5.0");
-        app.put("lifecycle", Fields.of("preStop", Fields.of("sleep", Fields.of("seconds", 7))));
-        annotations.put("synod.dev/jobs", JOB + " finish-within=20s");
-        assertThat(AgentPod.in(pod).orElseThrow().admit(old).orElseThrow()).contains("keeps its own");
-
-        annotations.put("synod.dev/jobs", JOB + " signal=none");
-
-        assertThatThrownBy(() -> AgentPod.in(pod).orElseThrow().admit(old)).hasMessageContaining("upgrade");
+    void anAgentOfAReleaseThatIsTooOldIsRefused() {
+        assertThatThrownBy(() -> AGENT.withVersion("0.9.0")).isInstanceOf(InjectionException.class)
+                .hasMessageContainingAll(AGENT.image(), "0.9.0", "0.10.0 or later");
     }
 }

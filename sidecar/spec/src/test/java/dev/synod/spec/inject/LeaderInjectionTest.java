@@ -66,11 +66,11 @@ final class LeaderInjectionTest {
     }
 
     @Test
-    void durationsArePassedInAFormThatAgentsOfEveryReleaseRead() throws InjectionException {
+    void durationsArePassedAsTheyAreWritten() throws InjectionException {
         annotate("election=0;leader-port=80;leader-ttl=1m30s;leader-drain=1.5s");
         inject(AGENT);
         assertThat(Fields.list(sidecar(), "args"))
-                .contains("--election=0", "--leader-ttl=90000ms", "--leader-drain=1500ms");
+                .contains("--election=0", "--leader-ttl=1m30s", "--leader-drain=1.5s");
     }
 
     @Test
