@@ -2,6 +2,7 @@ package dev.synod.e2e.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +23,8 @@ public abstract class InstalledScenario extends Scenario {
     /** The namespace of the cluster. */
     protected static final String PLATFORM = "platform";
     /** The namespaces that are deleted at the end. */
-    protected static final List<String> NAMESPACES = List.of(OPERATORS, PLATFORM, "billing", "shipping");
+    protected static final List<String> NAMESPACES =
+            List.of(OPERATORS, PLATFORM, "billing", "shipping", "staging");
     /** Installs this tree's chart, or upgrades to it. */
     protected static final String INSTALL = """
             helm upgrade --install synod charts/synod --reset-values --namespace synod-system \
@@ -72,16 +74,32 @@ public abstract class InstalledScenario extends Scenario {
      * @param more more fields of the cluster's spec, as YAML
      */
     protected void createClusterAndBinding(String more) {
-        type("kubectl create namespace platform && kubectl create namespace billing");
-        shared().create(3, "agents: {allow: [{namespace: billing}]}\n" + more);
+        createCluster("{namespace: billing}", more);
+        bind("billing");
+    }
+
+    /**
+     * Creates the cluster with the workload in its pods.
+     *
+     * @param teams the entries of {@code spec.agents.allow}, as YAML
+     * @param more more fields of the cluster's spec, as YAML
+     */
+    protected void createCluster(String teams, String more) {
+        type("kubectl create namespace platform");
+        shared().create(3, "agents: {allow: [" + teams + "]}\n" + more);
         shared().awaitReady(3);
-        type(withInput("kubectl apply -f -", """
+    }
+
+    /** Creates the namespace of a team with the binding {@code shared}, and waits until that is ready. */
+    protected void bind(String team) {
+        type("kubectl create namespace " + team);
+        type(withInput("kubectl -n " + team + " apply -f -", """
                 apiVersion: synod.dev/v1alpha1
                 kind: CoordinationBinding
-                metadata: {name: shared, namespace: billing}
+                metadata: {name: shared}
                 spec: {cluster: {namespace: platform, name: shared}}
                 """));
-        type("kubectl -n billing wait --for=condition=Ready coordinationbinding/shared --timeout=3m");
+        type("kubectl -n " + team + " wait --for=condition=Ready coordinationbinding/shared --timeout=3m");
     }
 
     /** Fails if the log of the operator's pods reports a fault. */
@@ -92,8 +110,12 @@ public abstract class InstalledScenario extends Scenario {
 
     /** The process of a container in the namespace of the cluster, if it runs. */
     protected Optional<ProcessHandle> process(String pod, String container) {
-        return stage().access().process(client().pods().inNamespace(PLATFORM).withName(pod).require(),
-                container);
+        return process(client().pods().inNamespace(PLATFORM).withName(pod).require(), container);
+    }
+
+    /** The process of a container in any pod, if it runs. */
+    protected Optional<ProcessHandle> process(Pod pod, String container) {
+        return stage().access().process(pod, container);
     }
 
     /** The definition of CoordinationCluster. */

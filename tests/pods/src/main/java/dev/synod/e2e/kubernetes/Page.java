@@ -32,6 +32,13 @@ public final class Page {
                 .toList();
     }
 
+    /** The blocks of commands between a heading and the next one, each as a script. */
+    public List<String> scriptsUnder(String heading) {
+        String section = text.substring(text.indexOf("\n" + heading + "\n") + 1).split("\n##+ ", 2)[0];
+        return Pattern.compile("(?s)```sh\n(.*?)\n *```").matcher(section).results()
+                .map(block -> block.group(1).stripIndent()).toList();
+    }
+
     /** All blocks of YAML. */
     public List<String> manifests() {
         return Pattern.compile("(?s)```yaml\n(.*?)```").matcher(text).results().map(block -> block.group(1))

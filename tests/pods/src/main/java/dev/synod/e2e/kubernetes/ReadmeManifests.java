@@ -36,6 +36,12 @@ public final class ReadmeManifests {
         return manifest(1);
     }
 
+    /** The file that the README links for it, whose server checks the secret of the job. */
+    public String shopThatChecksItsSecret() {
+        return Examples.text("readme/job.yaml", text -> text.replaceFirst("\"nginxinc/[^\"]+\"",
+                "'" + Nginx.IMAGE + "', imagePullPolicy: Never"));
+    }
+
     /** The Deployment {@code web} with the Service of its leader. */
     public String web() {
         return manifest(2);

@@ -67,9 +67,13 @@ public final class Workloads {
                 """.formatted(pods, pods) + pod("SYNOD_WORKLOAD_SECONDS", seconds).indent(6);
     }
 
-    /** A Deployment with one pod, which gets its agent from the label with this binding. */
+    /**
+     * A Deployment with one pod, which gets its agent from the label with this binding. It uses the Synod
+     * namespace {@code default}, so a team needs a rule for it.
+     */
     public static String labelled(String name, String binding) {
-        return deployment(name, 1, ONE_UNAVAILABLE, ", synod.dev/inject: " + binding, pod(KEEP, false));
+        return deployment(name, 1, ONE_UNAVAILABLE, ", synod.dev/inject: " + binding,
+                pod("SYNOD_NAMESPACE", "default"));
     }
 
     /**

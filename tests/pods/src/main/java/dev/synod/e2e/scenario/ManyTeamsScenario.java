@@ -106,8 +106,8 @@ final class ManyTeamsScenario extends InstalledScenario {
                 .contains("manages CoordinationClusters in all namespaces");
         assertThat(definition().release()).isEqualTo("synod");
         type(platform.get(1));
-        type(RIGHTS_OF_THE_WORKLOAD);
         type(platform.get(2));
+        type(RIGHTS_OF_THE_WORKLOAD);
 
         long began = System.nanoTime();
         List<String> teams = page.commandsAfter("## Each application team");
@@ -134,7 +134,7 @@ final class ManyTeamsScenario extends InstalledScenario {
         type(rights.get(0));
         ProgramResult denied = run(rights.get(1));
         assertThat(denied.status()).isEqualTo(DENIED);
-        assertThat(denied.err()).contains("the client agent:shipping may not read default/billing/rate");
+        assertThat(denied.err()).contains("the client agent:shipping may not read billing/rate");
         assertThat(type("kubectl get clusterrole edit --output=yaml")).as("the default role edit")
                 .contains("coordinationclusters", "coordinationbindings");
         assertThat(Stream.concat(cluster.pods().stream(), pods(STAYING, "worker").stream()))

@@ -8,20 +8,50 @@ import dev.synod.e2e.judge.History.Grant;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.InstalledScenario;
+import dev.synod.e2e.kubernetes.Nginx;
+import dev.synod.e2e.kubernetes.Page;
+import dev.synod.e2e.kubernetes.ReadmeManifests;
 import dev.synod.e2e.kubernetes.Stage;
+import dev.synod.e2e.kubernetes.Terminal;
+import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Upgrades a whole installation of the previous release under load: chart, members, and then agents. */
+/**
+ * Upgrades a whole installation of the previous release under load: chart, members, and then agents. Its two
+ * teams share their names, until the steps of the changelog separate them. Then a third team joins. Each test
+ * continues where the previous one ended.
+ */
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class OperatorUpgradeScenario extends InstalledScenario {
     private static final String AGENT_IMAGES =
             "kubectl -n billing get pods -o jsonpath={.items[*].spec.initContainers[*].image}";
+    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final String NAMES_SHARED =
+            " -o jsonpath='{.status.conditions[?(@.type==\"NamesShared\")].status}'";
+
+    private final ReadmeManifests readme = new ReadmeManifests();
+
+    private Team team(String name) {
+        return new Team(terminal(), client(), name);
+    }
+
+    private List<Team> teams() {
+        return List.of(team("billing"), team("shipping"), team("staging"));
+    }
 
     @Test
+    @Order(1)
     void operatorMembersAndAgentsAreUpgradedAndAHolderKeepsItsLock() {
         String chart = System.getProperty("synod.e2e.previousChart", "");
         assumeThat(chart).as("the chart of the previous release").isNotEmpty();
@@ -29,10 +59,16 @@ final class OperatorUpgradeScenario extends InstalledScenario {
         ClusterUnderTest cluster = shared();
         type(INSTALL.replace("charts/synod", "'" + chart + "'")
                 + " --set image.tag=previous --set sidecar.image.tag=previous");
-        createClusterAndBinding("");
+        createCluster("{namespace: billing}, {namespace: shipping}", "");
+        List.of("billing", "shipping").forEach(this::bind);
+        Team shipping = team("shipping");
+        shipping.kubectl(withInput(Nginx.CREATE, ReadmeManifests.SERVER));
+        shipping.apply(Team.withFrequentJob(readme.shop()));
         cluster.applyWorkload("billing", Workloads.keepers(1, "shared", ""));
         Grant held = cluster.awaitKeeperAfter(0);
         assertThat(type(AGENT_IMAGES)).isEqualTo(previous);
+        shipping.awaitEachPlannedTime();
+        shipping.synodctl("kv put shipping/rate 19");
         Map<String, String> pods = cluster.podUids();
         Map<String, String> members = cluster.memberIds();
         measureFromHere();
@@ -48,6 +84,8 @@ final class OperatorUpgradeScenario extends InstalledScenario {
         }
         cluster.awaitReady(3, previous);
         assertThat(cluster.podUids()).as("the pods under the new operator").isEqualTo(pods);
+        assertThat(run(withInput("kubectl -n shipping apply --dry-run=server -f -",
+                readme.shopThatChecksItsSecret())).err()).contains("does not send the header Synod-Secret");
 
         cluster.patch("{\"spec\":{\"image\":\"" + Stage.sidecarImage() + "\"}}");
         figure("upgrade of the members", cluster.awaitReady(3, Stage.sidecarImage()));
@@ -57,11 +95,158 @@ final class OperatorUpgradeScenario extends InstalledScenario {
                 .contains(held);
         assertThat(type("kubectl -n platform exec shared-0 -c synod -- synodctl lock show " + Workloads.KEPT))
                 .contains(held.pod());
+        assertThat(shipping.synodctl("lock show " + Workloads.KEPT)).contains(held.pod());
+        shipping.awaitEachPlannedTime();
 
         type("kubectl -n billing rollout restart deployment/keeper");
         assertThat(cluster.awaitKeeperAfter(held.token()).pod()).isNotEqualTo(held.pod());
         assertThat(type(AGENT_IMAGES)).contains(Stage.sidecarImage());
+        assertThat(team("billing").kubectl("exec deploy/keeper -c synod -- synodctl kv get shipping/rate"))
+                .as("a shared value behind a new agent").startsWith("19");
+        awaitNamesShared("True");
         judge(cluster);
         assertNoFaultOfTheOperator();
+    }
+
+    private void awaitNamesShared(String status) {
+        for (String object : List.of("platform coordinationcluster", "billing coordinationbinding",
+                "shipping coordinationbinding")) {
+            String line = "kubectl get -n " + object + "/shared" + NAMES_SHARED;
+            Waiting.until("NamesShared '%s' in %s".formatted(status, object), PATIENCE,
+                    () -> type(line).equals(status), shared()::described);
+        }
+    }
+
+    /** Billing keeps the Synod namespace that it uses, and shipping moves to a new one. */
+    @Test
+    @Order(2)
+    void theStepsOfTheChangelogSeparateTheTeamsAndAHolderKeepsItsLock() {
+        Grant held = shared().history().lastGrant(Workloads.KEPT).orElseThrow();
+        Map<String, String> members = shared().podUids();
+        Moment before = Moment.now();
+        List<String> steps = new Page(Terminal.TREE.resolve("CHANGELOG.md"))
+                .scriptsUnder("### Separate the teams of 0.10");
+        assertThat(steps).hasSize(5);
+
+        String move = String.join("\n", steps).replace("billing", "shipping").replace(" '' ", " shipping/ ");
+        assertThat(type("set -e\nexec 2>&1\n" + move)).doesNotContain("NOT COPIED");
+        type("set -e\n" + steps.get(1).replace("to=billing", "to=default"));
+
+        awaitNamesShared("");
+        Team shipping = team("shipping");
+        shipping.kubectl("rollout status deployment/shop --timeout=4m");
+        assertThat(shipping.synodctl("kv get shipping/rate")).startsWith("19");
+        shipping.awaitDenial("lock show @default/" + Workloads.KEPT);
+        assertUndisturbed(held, before);
+        assertThat(shared().podUids()).isEqualTo(members);
+    }
+
+    private void assertUndisturbed(Grant held, Moment since) {
+        shared().awaitOperations("keeper", Moment.now());
+        assertThat(shared().history().lastGrant(Workloads.KEPT)).contains(held);
+        assertThat(shared().history().expiredSince(since)).as("expired sessions").isEmpty();
+        judge(shared());
+        assertNoFaultOfTheOperator();
+    }
+
+    @Test
+    @Order(3)
+    void aNewTeamRestartsNoMemberAndTheJobOfTheReadmeRunsInEachTeamOnlyForItsAgent() {
+        Map<String, String> members = shared().podUids();
+        type("""
+                kubectl -n platform patch coordinationcluster shared --type=json \
+                -p '[{"op": "add", "path": "/spec/agents/allow/-", "value": {"namespace": "staging"}}]'""");
+        bind("staging");
+
+        teams().forEach(team -> team.apply(Team.withFrequentJob(readme.shopThatChecksItsSecret())));
+
+        teams().forEach(Team::awaitEachPlannedTime);
+        assertThat(shared().podUids()).isEqualTo(members);
+        Neighbour staging = staging();
+        for (Team other : List.of(team("billing"), team("shipping"))) {
+            String path = "http://%s:8080/jobs/report".formatted(other.shop().getStatus().getPodIP());
+            assertThat(staging.status("-X POST " + path)).isEqualTo(403);
+            assertThat(staging.status("-X POST -H 'Synod-Secret: %s' %s"
+                    .formatted(team("staging").secret(), path))).isEqualTo(403);
+            assertThat(staging.status("-X POST -H 'Synod-Secret: %s' %s".formatted(other.secret(), path)))
+                    .isEqualTo(200);
+        }
+    }
+
+    private Neighbour staging() {
+        return new Neighbour(terminal(), process(team("staging").shop(), "app").orElseThrow().pid());
+    }
+
+    @Test
+    @Order(4)
+    @Tag(LONG)
+    void theOtherManifestsOfTheReadmeWorkInAllTeamsAtOnce() {
+        List.of("billing", "staging")
+                .forEach(name -> team(name).kubectl(withInput(Nginx.CREATE, ReadmeManifests.SERVER)));
+        teams().forEach(team -> team.apply(readme.web().replace("replicas: 3", "replicas: 1")));
+        teams().forEach(team -> team.await("get --raw /api/v1/namespaces/%s/services/web:80/proxy/"
+                .formatted(team.name()), "web-"));
+        teams().forEach(team -> team.kubectl("delete deployment web"));
+
+        teams().forEach(team -> team.apply(readme.publish()));
+        for (Team team : teams()) {
+            team.kubectl("wait --for=condition=Complete job/publish --timeout=5m");
+            assertThat(team.synodctl("kv get published")).startsWith("yes");
+        }
+
+        teams().forEach(team -> team.apply(readme.orders().replace("replicas: 2", "replicas: 1")));
+        teams().forEach(team -> team.await(Team.SYNODCTL + "group list", "orders +1 +4 +4 +ok"));
+        teams().forEach(team -> team.kubectl("delete deployment orders --cascade=foreground"));
+    }
+
+    @Test
+    @Order(5)
+    @Tag(LONG)
+    void aTeamFillsItsShareFloodsItsAgentAndTriesEverythingAndTheOthersNoticeNothing() {
+        List<Team> others = List.of(team("billing"), team("shipping"));
+        others.forEach(Team::awaitEachPlannedTime);
+        Grant held = shared().history().lastGrant(Workloads.KEPT).orElseThrow();
+        Moment before = Moment.now();
+        measureFromHere();
+        Neighbour staging = staging();
+
+        staging.fillItsShare();
+        others.forEach(team -> team.synodctl("kv put after " + "x".repeat(2_000)));
+        figure("answers to the flood", staging.flood().toString());
+        others.forEach(team -> team.assertNoRunWasMissedSince(Instant.ofEpochMilli(before.wallMillis())));
+        staging.tryEveryCall("default", Workloads.KEPT, held.token());
+        staging.tryEveryCall("shipping", "report", 1);
+        others.forEach(team -> staging.tryEveryPort(team.shop()));
+        shared().pods().forEach(staging::tryEveryPort);
+
+        assertThat(team("shipping").synodctl("kv get shipping/rate")).startsWith("19");
+        others.forEach(Team::awaitEachPlannedTime);
+        assertUndisturbed(held, before);
+    }
+
+    @Test
+    @Order(6)
+    @Tag(LONG)
+    void theAdministratorOfOneNamespaceLearnsThatItsJobFails() {
+        Team shipping = team("shipping");
+        shipping.kubectl("create rolebinding anna --clusterrole=admin --user=anna");
+        String asAnna = """
+                kubectl config view --raw -o json | jq '.users[].user.as = "anna"' >"$KUBECONFIG-anna"
+                KUBECONFIG=$KUBECONFIG-anna kubectl\s""";
+        assertThat(run(asAnna + "-n platform get coordinationclusters").err()).contains("Forbidden");
+
+        shipping.apply(
+                Team.withFrequentJob(readme.shopThatChecksItsSecret()).replace("200 \"done", "500 \"no"));
+        shipping.kubectl("delete pod -l app=shop");
+
+        shipping.kubectl("rollout status deployment/shop --timeout=4m");
+        shipping.await("events --types=Warning", "JobFailing +Pod/shop-.*report");
+        shipping.await("get coordinationbinding shared -o jsonpath={.status.troubles}", "report.*Failing");
+        assertThat(type(asAnna + "synod status -n shipping")).contains("report", "Failing");
+        assertThat(type(asAnna + "synod job show report -n shipping")).contains("HTTP status 500");
+        assertThat(type(asAnna + "synod jobs -n shipping")).contains("shipping").doesNotContain("staging");
+        assertThat(type(asAnna + "synod locks -n shipping")).doesNotContain(Workloads.KEPT);
+        assertThat(team("billing").kubectl("get coordinationbinding shared -o jsonpath={.status.troubles}"))
+                .doesNotContain("report");
     }
 }

@@ -78,7 +78,9 @@ final class OtherSoftwareScenario extends InstalledScenario {
                   schedule: "0 0 29 2 *"
                   s3: {bucket: backups, endpoint: "%s", credentialsSecret: s3}
                 """.formatted(store.endpoint());
-        createClusterAndBinding(spec);
+        // The workloads of the team and of the members compete for the same locks.
+        createCluster("{namespace: billing, synodNamespace: default}", spec);
+        bind("billing");
         credentials(store.credentials());
     }
 

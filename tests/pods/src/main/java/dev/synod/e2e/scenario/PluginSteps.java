@@ -65,12 +65,12 @@ record PluginSteps(Terminal terminal, ClusterUnderTest cluster) {
     void showTheTeams(String first, String second) {
         String worker = "(%s|%s)/worker-\\S+".formatted(first, second);
         awaitOutput("kubectl synod locks -n " + first,
-                "(?m)^default +common/stock +" + worker + " .* 1: (?!\\1/)" + worker + "$");
+                "(?m)^common +stock +" + worker + " .* 1: (?!\\1/)" + worker + "$");
     }
 
     /** Waits for two successful runs of a job by the pods of a Deployment. */
     void showTheJob(String team, String job, String deployment) {
-        String row = "default +%s .* ok .* succeeded +%s-\\S+ +[0-9.]+ m?s\n".formatted(job, deployment);
+        String row = "%s +%s .* ok .* succeeded +%s-\\S+ +[0-9.]+ m?s\n".formatted(team, job, deployment);
         awaitOutput("kubectl synod jobs --runs 10 -n " + team, "(%s(?s:.*)){2}".formatted(row));
     }
 
