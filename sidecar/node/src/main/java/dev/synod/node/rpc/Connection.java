@@ -140,7 +140,8 @@ public final class Connection {
         return attributes.get(OF_AGENT) != null;
     }
 
-    boolean isOfAgent() {
+    /** Whether an agent is at the other end. */
+    public boolean isOfAgent() {
         return isOfAgent;
     }
 

@@ -7,4 +7,9 @@ public interface LocalSessions {
      * knows.
      */
     boolean guarantees(long session);
+
+    /** The same for the clients of this pod alone. A member also has the sessions of its agents. */
+    default boolean guaranteesOwn(long session) {
+        return guarantees(session);
+    }
 }

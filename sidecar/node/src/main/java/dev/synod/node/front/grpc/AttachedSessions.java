@@ -82,6 +82,12 @@ final class AttachedSessions implements LocalSessions {
                         || attachment.status == SessionStatus.SUSPENDED);
     }
 
+    @Override
+    public boolean guaranteesOwn(long session) {
+        Attachment attachment = bySession.get(session);
+        return attachment != null && !attachment.connection.isOfAgent() && guarantees(session);
+    }
+
     /** The number of an attached session, by the id that its client uses; 0 for other sessions. */
     long numberOf(long id) {
         Attachment attachment = byId.get(id);

@@ -157,7 +157,7 @@ final class Routes {
         if (response.hasLeader()) {
             json.put("leader", leader.getClaimant().getOwnerId())
                     .put("identity", leader.getClaimant().getIdentity())
-                    .put("self", sessions.guarantees(leader.getClaimant().getSessionId()))
+                    .put("self", sessions.guaranteesOwn(leader.getClaimant().getSessionId()))
                     .put("token", leader.getFencingToken());
             putBytes(json, leader.getValue());
         } else {
@@ -168,7 +168,7 @@ final class Routes {
 
     private HttpReply isLeader(GetLeaderResponse response, String identity) {
         Leader leader = response.getLeader();
-        boolean self = sessions.guarantees(leader.getClaimant().getSessionId());
+        boolean self = sessions.guaranteesOwn(leader.getClaimant().getSessionId());
         boolean is = response.hasLeader() && (identity.isEmpty()
                 ? self
                 : identity.equals(leader.getClaimant().getOwnerId()));
