@@ -90,6 +90,22 @@ metadata:
 # The operator's pods request the token themselves.
 automountServiceAccountToken: false
 ---
+# The operator writes the token for the metrics with names into this Secret. It has no data here, so that the token
+# stays the same when the chart is rendered and applied again.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: synod-operator-metrics
+  namespace: synod-system
+  labels:
+    app.kubernetes.io/name: synod
+    app.kubernetes.io/instance: synod
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/part-of: synod
+    app.kubernetes.io/managed-by: kubectl
+type: Opaque
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -290,7 +306,7 @@ subjects:
     name: synod-operator
     namespace: synod-system
 ---
-# The Lease, which determines the active pod of the operator.
+# The Lease, which determines the active pod of the operator, and the token for the metrics with names.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -312,6 +328,14 @@ rules:
     resources: [leases]
     resourceNames: [synod-operator]
     verbs: [get, update, patch]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [synod-operator-metrics]
+    verbs: [get, update]
+  - apiGroups: [monitoring.coreos.com]
+    resources: [podmonitors]
+    resourceNames: [synod-operator-metrics]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -446,6 +470,8 @@ spec:
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: info
+            - name: SYNOD_METRICS_SECRET
+              value: synod-operator-metrics
             - name: SYNOD_PULL_WITHOUT_REGISTRY
               value: "false"
             - name: SYNOD_PRIORITY_CLASS

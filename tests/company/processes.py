@@ -1,6 +1,7 @@
 """The operators as the chart starts them, and members as a kubelet would. They end with the namespace of the test."""
 
 import base64
+import base64
 import http.client
 import itertools
 import json
@@ -40,6 +41,7 @@ class Installation:
         self.resources = pod["containers"][0]["resources"]
         self.variables = {it["name"]: it.get("value", "") for it in pod["containers"][0]["env"]}
         self.service_address = api.get("services", "synod-system", "synod-operator-webhook")["spec"]["clusterIP"]
+        self.api = api
         self.starts = itertools.count()
         output("ip", "address", "add", self.service_address, "dev", "lo")
         token = output("kubectl", "-n", "synod-system", "create", "token", pod["serviceAccountName"], "--duration=2h")
@@ -52,12 +54,18 @@ class Installation:
         }
         Path("operator.kubeconfig").write_text(json.dumps(config))
 
+    def metrics_token(self):
+        """Empty until an operator has written it."""
+        secret = self.api.get("secrets", "synod-system", self.variables["SYNOD_METRICS_SECRET"])
+        return base64.b64decode(secret.get("data", {}).get("token", "")).decode()
+
 
 class Operator:
     """With the options of the image. The JVM takes the chart's limit as the memory of its container."""
 
     def __init__(self, installation, number, variables):
         self.name, self.port = f"operator-{number}-{next(installation.starts)}", 8080 + number
+        self.installation = installation
         built, limit = os.environ["SYNOD_OPERATOR_BUILD"], installation.resources["limits"]["memory"]
         java = [Path(os.environ["SYNOD_JDK"], "bin/java"), f"@{TREE}/operator/image/lib/operator.options"]
         java += [f"-XX:MaxRAM={limit.removesuffix('i')}", "-cp", f"{built}/classes:{built}/lib/*"]
@@ -72,14 +80,18 @@ class Operator:
         self.process = start(self.name, [*java, "dev.synod.operator.Main"], installation.variables | own | variables)
         self.start_seconds = until(self.is_ready, f"{self.name} is ready")
 
-    def get(self, page):
+    def get(self, page, headers=None):
         try:
             with closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)) as connection:
-                connection.request("GET", page)
+                connection.request("GET", page, headers=headers or {})
                 response = connection.getresponse()
                 return response.read().decode() if response.status == 200 else None
         except (OSError, http.client.HTTPException):
             return None
+
+    def metrics_with_names(self):
+        token = self.installation.metrics_token()
+        return self.get("/metrics/applications", {"Authorization": f"Bearer {token}"}) or ""
 
     def assert_running(self):
         assert self.process.poll() is None, f"{self.name} has ended with status {self.process.returncode}"

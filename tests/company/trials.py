@@ -198,7 +198,7 @@ def unreadable_binding(company):
     spec = {"cluster": {"namespace": CLUSTER, "name": "shared"}, "agent": {"resources": {"requests": {"cpu": cpu}}}}
     company.create("CoordinationBinding", team, "shared", spec)
     operators = company.operators.values()
-    until(lambda: all("synod_operator_unreadable{" in it.get("/metrics") for it in operators), "both name it")
+    until(lambda: all("synod_operator_unreadable{" in it.metrics_with_names() for it in operators), "both name it")
     until(lambda: "is nested too deeply" in company.admit(team), "its pods are refused with the reason")
     report("a binding that cannot be read is named")
 
@@ -206,6 +206,7 @@ def unreadable_binding(company):
 def documented_metrics(company):
     texts = [(TREE / it).read_text() for it in ["docs/operate/metrics.md", "charts/synod/files/alerts.yaml"]]
     names, served = set(re.findall(r"synod_operator_\w+", "".join(texts))), company.operators[0].get("/metrics")
+    served += company.operators[0].metrics_with_names()
     missing = [name for name in names if f"\n{name}" not in served]
     assert not missing, f"the operator does not report {missing}"
     report(f"the operator reports all {len(names)} metrics of its own that the manual and the alerts name")

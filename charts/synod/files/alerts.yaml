@@ -30,8 +30,8 @@ groups:
       # Each job that the leader names, and a series without a name for the further jobs of a client.
       - record: synod:job_state
         expr: |-
-          max by (namespace, synod_dev_cluster, client, state, job_namespace, job_name) (synod_job_state)
-          or max by (namespace, synod_dev_cluster, client, state) (
+          max by (namespace, synod_dev_cluster, team, client, state, job_namespace, job_name) (synod_job_state)
+          or max by (namespace, synod_dev_cluster, team, client, state) (
             synod_jobs > 0 unless synod_jobs <= count without (job_namespace, job_name) (synod_job_state))
       - alert: SynodNoOperator
         expr: |-
@@ -40,7 +40,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "No pod of {{ $labels.namespace }}/synod-operator is active. New pods with an agent may be refused, and the leader's label does not move."
+          summary: "No pod of {{ $labels.namespace }}/synod-operator is active. New pods with an agent may be refused, the leader's label does not move, and jobs and groups raise no alerts."
           runbook_url: docs/operate/alerts.md#synodnooperator
       - alert: SynodNoLeader
         expr: |-
@@ -102,6 +102,21 @@ groups:
         annotations:
           summary: "The cluster {{ $labels.synod_dev_cluster }} in {{ $labels.namespace }} works, but Prometheus has no target for its members."
           runbook_url: docs/operate/alerts.md#synodmembersnotscraped
+      # The series with names come through the operator. Without them, the alerts of jobs, groups and pods stay silent.
+      # Only the active operator reports conditions, so this alert does not repeat SynodNoOperator.
+      - alert: SynodNamesNotScraped
+        expr: |-
+          group by (namespace, synod_dev_cluster) (synod_member_voters unless on (namespace, pod) synod_jobs)
+          and on (namespace, synod_dev_cluster)
+            label_replace(coordinationcluster_condition, "namespace", "$1", "cluster_namespace", "(.+)")
+          unless on (namespace, synod_dev_cluster) synod:cluster_hibernating
+          or group by (namespace) (
+            coordination_operator_active == 1 unless on (namespace, pod) coordination_operator_names)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Prometheus lacks the metrics with names of {{ if $labels.synod_dev_cluster }}{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }}{{ else }}the operator in {{ $labels.namespace }}{{ end }}, so the alerts of applications cannot fire."
+          runbook_url: docs/operate/alerts.md#synodnamesnotscraped
       - alert: SynodMemberDown
         expr: |-
           up{synod_dev_cluster!=""} == 0
@@ -304,7 +319,7 @@ groups:
           summary: "The client {{ $labels.client }} has held a lock of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} for {{ $value | humanizeDuration }}."
           runbook_url: docs/operate/alerts.md#synodlockheldtoolong
       - alert: SynodWorkStuck
-        expr: max by (namespace, synod_dev_cluster, kind, work_namespace, work_name) (synod_work_stuck) > 0
+        expr: max by (namespace, synod_dev_cluster, team, kind, work_namespace, work_name) (synod_work_stuck) > 0
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -325,7 +340,7 @@ groups:
           summary: "{{ if $labels.job_name }}The job {{ $labels.job_namespace }}/{{ $labels.job_name }}{{ else }}A job{{ end }} of the client {{ $labels.client }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has a planned time whose run was interrupted."
           runbook_url: docs/operate/alerts.md#synodjoblost
       - alert: SynodJobNotStopping
-        expr: max by (namespace, synod_dev_cluster, job_namespace, job_name) (synod_job_stopping)
+        expr: max by (namespace, synod_dev_cluster, team, job_namespace, job_name) (synod_job_stopping)
         for: 3m
         labels: {severity: warning}
         annotations:
@@ -340,7 +355,7 @@ groups:
           runbook_url: docs/operate/alerts.md#synodjoboverdue
       - alert: SynodShardUnowned
         expr: |-
-          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+          max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             synod_group_shards{state=~"unclaimed|resharding|starting"}) > 0
         for: 3m
         labels: {severity: warning}
@@ -348,19 +363,20 @@ groups:
           summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, although a replica could."
           runbook_url: docs/operate/alerts.md#synodshardunowned
       - alert: SynodShardUnserved
-        expr: max by (namespace, synod_dev_cluster, group_namespace, group_name) (synod_group_unserved_shards) > 0
+        expr: max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (synod_group_unserved_shards) > 0
         for: 3m
         labels: {severity: warning}
         annotations:
           summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, because no replica may take them."
           runbook_url: docs/operate/alerts.md#synodshardunserved
-      # Nothing remains of a group without replicas. Its series also end without a leader, and when it loses its name.
+      # Nothing remains of a group without replicas. Its series also end without a leader, when the operator does
+      # not pass on the series of the leader, and when it loses its name.
       - alert: SynodGroupGone
         expr: |-
-          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+          max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             max_over_time(synod_group_shards{group_name!="", state="running"}[1h]))
           unless on (namespace, synod_dev_cluster, group_namespace, group_name) synod_group_replicas
-          and on (namespace, synod_dev_cluster) synod_groups
+          and on (namespace, synod_dev_cluster) (synod_groups and on (namespace, pod) synod_jobs)
           unless on (namespace, synod_dev_cluster) synod_group_replicas{group_name=""}
         for: 3m
         labels: {severity: warning}
@@ -370,7 +386,7 @@ groups:
       # One failure is shown for a minute. The range covers the time in which a shard tries another replica.
       - alert: SynodShardFailing
         expr: |-
-          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+          max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             max_over_time(synod_group_shards{state="failing"}[90s])) > 0
         for: 4m
         labels: {severity: warning}
@@ -380,7 +396,7 @@ groups:
       # Two nodes that fail in a row are shown for about 35 s. The range covers the moves between replicas.
       - alert: SynodShardCrashing
         expr: |-
-          min by (namespace, synod_dev_cluster, group_namespace, group_name) (
+          min by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             last_over_time(synod_group_crashing_shard[1m]))
         for: 3m
         labels: {severity: warning}
@@ -389,7 +405,7 @@ groups:
           runbook_url: docs/operate/alerts.md#synodshardcrashing
       - alert: SynodShardStuck
         expr: |-
-          max by (namespace, synod_dev_cluster, group_namespace, group_name) (
+          max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             synod_group_shards{state="stuck"}) > 0
         for: 5m
         labels: {severity: warning}

@@ -70,6 +70,8 @@ spec:
               value: 0.0.0.0:8080
             - name: SYNOD_OPERATOR_LOG_LEVEL
               value: {{ .Values.logLevel }}
+            - name: SYNOD_METRICS_SECRET
+              value: {{ include "synod.operator" . }}-metrics
             {{- if not (has .Values.image.pullPolicy (list "Always" "IfNotPresent")) }}
             - name: SYNOD_PULL_WITHOUT_REGISTRY
               value: "false"

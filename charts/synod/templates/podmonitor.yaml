@@ -16,6 +16,32 @@ spec:
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
 {{- end }}
+{{- if or .Values.podMonitor.operator.enabled (.Values.podMonitor.members).enabled }}
+---
+# The metrics with names, which the operator reads from all members. Prometheus sends the token only to pods in this
+# namespace, because a pod in another one could copy the labels of a member.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ include "synod.operator" . }}-metrics
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- include "synod.labelsWith" (list . (.Values.podMonitor.labels | default dict)) | nindent 4 }}
+spec:
+  selector:
+    matchLabels:
+      {{- include "synod.selector" . | nindent 6 }}
+  podMetricsEndpoints:
+    - port: probes
+      path: /metrics/applications
+      interval: {{ .Values.podMonitor.interval }}
+      # The series of a member keep its namespace and its pod.
+      honorLabels: true
+      authorization:
+        credentials:
+          name: {{ include "synod.operator" . }}-metrics
+          key: token
+{{- end }}
 {{- range $kind, $labels := dict "members" (list "synod.dev/cluster" "synod.dev/set") "agents" (list "synod.dev/agent-of" "synod.dev/leader") }}
 {{- if (get $.Values.podMonitor $kind | default dict).enabled }}
 {{- range $namespace := $.Values.podMonitor.namespaces | default (list $.Release.Namespace) }}

@@ -88,7 +88,7 @@ subjects:
     namespace: {{ .Release.Namespace }}
 {{- end }}
 ---
-# The Lease, which determines the active pod of the operator.
+# The Lease, which determines the active pod of the operator, and the token for the metrics with names.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -105,6 +105,14 @@ rules:
     resources: [leases]
     resourceNames: [{{ $name }}]
     verbs: [get, update, patch]
+  - apiGroups: [""]
+    resources: [secrets]
+    resourceNames: [{{ $name }}-metrics]
+    verbs: [get, update]
+  - apiGroups: [monitoring.coreos.com]
+    resources: [podmonitors]
+    resourceNames: [{{ $name }}-metrics]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -4,15 +4,18 @@
 healthy:
   # One zone, and a rollout in which the operator, an agent and the leader are away for a minute.
   - - 'coordination_operator_active{ACTIVE} 1 0 1x40'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'coordinationcluster_available{OPERATOR} 1 stale 1x40'
     - 'coordinationcluster_condition{OPERATOR, type="FaultTolerant", reason="ZoneHasMajority"} 0'
     - 'coordinationcluster_zones{OPERATOR} 1'
     - 'up{MEMBER} 1 0 1x40'
     - 'synod_member_voters{MEMBER} 1 stale 1x40'
+    - 'synod_jobs{MEMBER, client="other", state="uncounted"} 0 stale _ 0x40'
     - 'up{LABELLED} 1 0 1x40'
     - 'synod_gate_leading{LABELLED} 1 stale 1x40'
   # A hibernation.
   - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'coordinationcluster_available{OPERATOR} 1 stale'
     - 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} _ 1x40'
     - 'up{LABELLED} 1'
@@ -21,6 +24,7 @@ healthy:
     - 'synod_route_timeouts_total{LABELLED} 0+5x40'
   # The same through a binding.
   - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'coordinationcluster_condition{cluster_namespace="platform", synod_dev_cluster="shared", type="Hibernated", reason="Hibernated"} 1'
     - 'coordinationbinding_cluster{cluster_namespace="platform", synod_dev_cluster="shared", pod_namespace="shop", synod_dev_agent_of="orders"} 1'
     - 'up{LABELLED} 1'
@@ -28,6 +32,7 @@ healthy:
     - 'synod_route_timeouts_total{LABELLED} 0+5x40'
   # A namespace is deleted with its cluster. A member beside a slow application ends last.
   - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'coordinationcluster_available{OPERATOR} 1 0 stale'
     - 'coordinationcluster_condition{OPERATOR, type="Ready", reason="NamespaceTerminating"} _x2 0x40'
     - 'synod_member_has_leader{MEMBER} 1 1 0x9 stale'
@@ -35,11 +40,13 @@ healthy:
     - 'synod_agent_connected{LABELLED} 1 0x40'
   # The namespace of a team is deleted, and a pod finishes a long run.
   - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'up{LABELLED} 1'
     - 'synod_gate_leading{LABELLED} 1 0x40'
     - 'synod_agent_stopping{LABELLED} 0 1x40'
   # A cluster is deleted with its applications.
   - - 'coordination_operator_active{ACTIVE} 1'
+    - 'coordination_operator_names{ACTIVE} 1'
     - 'coordinationcluster_available{OPERATOR} 1 stale'
     - 'synod_member_voters{MEMBER} 1 stale'
     - 'up{LABELLED} 1 stale'
@@ -104,6 +111,17 @@ SynodMembersNotScraped:
     - ['coordinationcluster_available{OPERATOR} 1', 'up{MEMBER} 0']
     - ['coordinationcluster_available{OPERATOR} 0']
     - ['coordinationcluster_condition{OPERATOR, type="Hibernated", reason="Hibernated"} 1']
+SynodNamesNotScraped:
+  fires:
+    - ['coordinationcluster_condition{OPERATOR, type="Ready"} 1', 'synod_member_voters{MEMBER} 3']
+    - ['coordinationcluster_condition{OPERATOR, type="Ready"} 1', 'synod_member_voters{MEMBER} 3', 'synod_member_voters{PEER} 3', 'synod_jobs{PEER} 0']
+    - ['coordination_operator_active{namespace="shop", pod="synod-operator-0"} 1']
+  silent:
+    - ['coordinationcluster_condition{OPERATOR, type="Ready"} 1', 'synod_member_voters{MEMBER} 3', 'synod_jobs{MEMBER} 0', 'coordination_operator_active{ACTIVE} 1', 'coordination_operator_names{ACTIVE} 1']
+    # Another pod of the operator takes over.
+    - ['coordinationcluster_condition{OPERATOR, type="Ready"} 1', 'synod_member_voters{MEMBER} 3', 'synod_jobs{MEMBER} 0 stale _ 0x40']
+    # SynodNoOperator reports this.
+    - ['synod_member_voters{MEMBER} 3']
 SynodMemberDown:
   fires:
     - ['up{MEMBER} 0', 'coordinationcluster_condition{OPERATOR, type="Hibernated", reason="NotRequested"} 0']
@@ -298,18 +316,20 @@ SynodShardUnserved:
     - ['synod_group_unserved_shards{MEMBER, group_name="orders"} 4 4 stale']
 SynodGroupGone:
   fires:
-    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale', 'synod_groups{MEMBER} 1 0x40']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale', 'synod_groups{MEMBER} 1 0x40', 'synod_jobs{MEMBER} 0']
   silent:
     # A rollout with Recreate.
-    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale _ 8x40', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale _ 2x40', 'synod_groups{MEMBER} 1 0 0 1x40']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale _ 8x40', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale _ 2x40', 'synod_groups{MEMBER} 1 0 0 1x40', 'synod_jobs{MEMBER} 0']
     # Another member leads.
-    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{PEER, group_name="orders"} _ 2x40', 'synod_groups{PEER} _ 1x40']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{PEER, group_name="orders"} _ 2x40', 'synod_groups{PEER} _ 1x40', 'synod_jobs{PEER} 0']
     # No member leads.
-    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_groups{MEMBER} 1 stale']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_groups{MEMBER} 1 stale', 'synod_jobs{MEMBER} 0']
     # The group is now among those without a name.
-    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER} _ 2x40', 'synod_groups{MEMBER} 501']
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER} _ 2x40', 'synod_groups{MEMBER} 501', 'synod_jobs{MEMBER} 0']
     # A group that only lists its replicas.
-    - ['synod_group_replicas{MEMBER, group_name="web"} 2 stale', 'synod_groups{MEMBER} 1 0x40']
+    - ['synod_group_replicas{MEMBER, group_name="web"} 2 stale', 'synod_groups{MEMBER} 1 0x40', 'synod_jobs{MEMBER} 0']
+    # The operator no longer passes on the series of the leader.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_groups{MEMBER} 1', 'synod_jobs{MEMBER} 0 stale', 'synod_jobs{PEER} 0']
 SynodShardFailing:
   fires:
     - ['synod_group_shards{MEMBER, group_name="orders", state="failing"} 1']

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,6 +89,23 @@ final class AlertsTest {
         run(List.of(test(series, List.of(at(4, jobs, "job_name='weekly'"),
                 at(9, jobs, "job_name='weekly'", "job_name='daily'"),
                 at(14, jobs, "job_name='weekly'", "job_name='daily'", "")))));
+    }
+
+    @Test
+    void theAlertsOfJobsGroupsAndStuckWorkHaveTheTeam() throws IOException {
+        List<Map<String, Object>> tests = new ArrayList<>();
+        for (String alert : names()) {
+            if (alert.matches("Synod(Job|Shard|Group|Work).*")) {
+                String teams =
+                        "count by (team) (ALERTS{alertname='%s', alertstate='firing'})".formatted(alert);
+                for (JsonNode series : CASES.path(alert).path("fires")) {
+                    String ofTeam = series.toString().replaceAll("MEMBER|PEER", "$0, team='billing'");
+                    tests.add(test(new ObjectMapper().readTree(ofTeam),
+                            List.of(at(5, teams, "team='billing'"))));
+                }
+            }
+        }
+        run(tests);
     }
 
     @Test

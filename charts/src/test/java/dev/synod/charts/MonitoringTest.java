@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import org.junit.jupiter.api.Test;
 
@@ -69,7 +70,7 @@ final class MonitoringTest {
                 "--set", "podMonitor.namespaces={platform,billing}").ofKind("PodMonitor"))
                 .noneMatch(monitor -> tree(monitor).path("spec").has("namespaceSelector"))
                 .map(monitor -> monitor.getMetadata().getNamespace())
-                .containsExactlyInAnyOrder("platform", "billing", "platform", "billing");
+                .containsExactlyInAnyOrder("platform", "billing", "platform", "billing", "synod-system");
     }
 
     /** The test with a real Prometheus, in the operator, gives its targets the same labels. */
@@ -78,6 +79,34 @@ final class MonitoringTest {
         assertThat(Chart.rendered("--set", "podMonitor.members.enabled=true,podMonitor.agents.enabled=true")
                 .ofKind("PodMonitor")).map(monitor -> tree(monitor).at("/spec/podTargetLabels").toString())
                 .containsExactlyInAnyOrder("[\"synod.dev/cluster\",\"synod.dev/set\"]",
-                        "[\"synod.dev/agent-of\",\"synod.dev/leader\"]");
+                        "[\"synod.dev/agent-of\",\"synod.dev/leader\"]", "");
+    }
+
+    @Test
+    void onlyPodsInTheNamespaceOfTheOperatorGetTheToken() {
+        Rendered rendered =
+                Chart.rendered("--set", "podMonitor.members.enabled=true,podMonitor.agents.enabled=true");
+        String name = rendered.setting("SYNOD_METRICS_SECRET");
+
+        assertThat(rendered.ofKind("PodMonitor")).map(MonitoringTest::tree)
+                .filteredOn(monitor -> monitor.findValue("authorization") != null).singleElement()
+                .satisfies(monitor -> {
+                    JsonNode endpoint = monitor.at("/spec/podMetricsEndpoints/0");
+                    assertThat(monitor.at("/metadata/name").asText()).isEqualTo(name);
+                    assertThat(monitor.at("/metadata/namespace").asText()).isEqualTo("synod-system");
+                    assertThat(monitor.path("spec").has("namespaceSelector")).isFalse();
+                    assertThat(endpoint.path("path").asText()).isEqualTo("/metrics/applications");
+                    assertThat(endpoint.path("honorLabels").asBoolean()).isTrue();
+                    assertThat(endpoint.at("/authorization/credentials/name").asText()).isEqualTo(name);
+                });
+    }
+
+    @Test
+    void theSecretForTheTokenHasNoDataThatAnUpgradeCouldReplace() {
+        Rendered rendered = Chart.rendered();
+        Secret secret = rendered.the(Secret.class);
+        assertThat(secret.getMetadata().getName()).isEqualTo(rendered.setting("SYNOD_METRICS_SECRET"));
+        assertThat(secret.getData()).isEmpty();
+        assertThat(secret.getStringData()).isEmpty();
     }
 }

@@ -67,17 +67,22 @@ final class ObjectsTest {
     void monitorsAreCreatedOnlyOnRequest() {
         assertThat(Chart.rendered().ofKind("PodMonitor")).isEmpty();
         assertThat(Chart.rendered("--set", "podMonitor.operator.enabled=true").ofKind("PodMonitor"))
-                .hasSize(1);
+                .extracting(monitor -> monitor.getMetadata().getName())
+                .containsExactlyInAnyOrder("synod-operator", "synod-operator-metrics");
     }
 
     @Test
     void membersInWatchedNamespacesAreScrapedAtTheirProbesPort() {
         List<HasMetadata> some = Chart.rendered("--set", "podMonitor.members.enabled=true",
                 "--set", "watch.namespaces={shop}").ofKind("PodMonitor");
-        assertThat(some).singleElement().asString()
+        assertThat(some).filteredOn(ObjectsTest::isOfMembers).singleElement().asString()
                 .contains("matchNames=[shop]", "synod.dev/cluster", "port=synod-probes", "path=/metrics");
         assertThat(Chart.rendered("--set", "podMonitor.members.enabled=true").ofKind("PodMonitor"))
-                .singleElement().asString().contains("any=true");
+                .filteredOn(ObjectsTest::isOfMembers).singleElement().asString().contains("any=true");
+    }
+
+    private static boolean isOfMembers(HasMetadata monitor) {
+        return monitor.getMetadata().getName().endsWith("-members");
     }
 
     @Test

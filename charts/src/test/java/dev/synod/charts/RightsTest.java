@@ -101,11 +101,14 @@ final class RightsTest {
     }
 
     @Test
-    void aListOfNamespacesGivesNothingButTheLeaseInTheOperatorsOwn() {
+    void aListOfNamespacesGivesNothingButTheLeaseAndTheTokenInTheOperatorsOwn() {
         List<Role> here = listed().all(Role.class).stream()
                 .filter(role -> namespace(role).equals("synod-system")).toList();
         assertThat(here).singleElement().satisfies(role -> assertThat(role.getRules())
-                .allSatisfy(rule -> assertThat(rule.getResources()).containsExactly("leases")));
+                .filteredOn(rule -> !rule.getResources().equals(List.of("leases")))
+                .map(rule -> rule.getResources() + " " + rule.getResourceNames())
+                .containsExactly("[secrets] [synod-operator-metrics]",
+                        "[podmonitors] [synod-operator-metrics]"));
     }
 
     @Test
@@ -162,11 +165,12 @@ final class RightsTest {
     }
 
     @Test
-    void theRoleAllowsOnlyTheConfiguredLease() {
+    void theRoleAllowsOnlyTheConfiguredLeaseAndSecret() {
         Rendered rendered = Chart.rendered();
         List<String> names = rendered.all(Role.class).getFirst().getRules().stream()
                 .flatMap(rule -> rule.getResourceNames().stream()).distinct().toList();
-        assertThat(names).containsExactly(rendered.setting("SYNOD_OPERATOR_LEASE"));
+        assertThat(names).containsExactly(rendered.setting("SYNOD_OPERATOR_LEASE"),
+                rendered.setting("SYNOD_METRICS_SECRET"));
     }
 
     @Test

@@ -19,14 +19,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Adds what the alerts need to the operator's metrics. Members cannot report that none of them runs, and a
- * deleted cluster looks the same to Prometheus. Only the thread that serves the metrics may call this class.
+ * deleted cluster looks the same to Prometheus. Thread-safe.
  */
 final class ClusterMetrics {
+    /** The lines of the metrics that name teams, workloads or their objects. */
+    private static final Predicate<String> HAS_NAMES = Pattern.compile("""
+            ^(# \\w+ )?(coordinationbinding_|coordination_pods_|coordination_operator_names\\b\
+            |synod_operator_unreadable\\b)""").asPredicate();
+
     private final PrometheusMeterRegistry registry;
     private final Supplier<Map<Names, CoordinationClusterStatus>> clusters;
     private final MultiGauge available;
@@ -57,10 +65,25 @@ final class ClusterMetrics {
                 .register(registry);
         Gauge.builder("coordination.operator.active", () -> leads.getAsBoolean() ? 1 : 0)
                 .description("1 while this operator may act").register(registry);
+        Gauge.builder("coordination.operator.names", () -> 1)
+                .description("1 in each scrape of the metrics with names").register(registry);
     }
 
-    /** All metrics in Prometheus' text format. */
+    /** The metrics that everybody may read, in Prometheus' text format. */
     String scrape() {
+        return lines(HAS_NAMES.negate());
+    }
+
+    /** The other metrics, which need a token. */
+    String scrapeNames() {
+        return lines(HAS_NAMES);
+    }
+
+    private String lines(Predicate<String> wanted) {
+        return all().lines().filter(wanted).collect(Collectors.joining("\n", "", "\n"));
+    }
+
+    private synchronized String all() {
         List<Row<?>> ofAvailable = new ArrayList<>();
         List<Row<?>> ofConditions = new ArrayList<>();
         List<Row<?>> ofBackups = new ArrayList<>();

@@ -95,6 +95,8 @@ public final class Main {
         // Everybody can connect to the JDK's HTTP servers, for probes and for the webhook.
         System.setProperty("jdk.httpserver.maxConnections", "512");
         System.setProperty("sun.net.httpserver.maxReqTime", "10");
+        // A scraper that stops reading must not keep the answers of members in memory.
+        System.setProperty("sun.net.httpserver.maxRspTime", "60");
         System.setProperty("sun.net.httpserver.nodelay", "true");
         // The API server closes an idle connection after 90 s, so none is closed while it sends a review.
         System.setProperty("sun.net.httpserver.idleInterval", "120");

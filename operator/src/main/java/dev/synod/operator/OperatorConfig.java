@@ -27,12 +27,13 @@ import org.slf4j.event.Level;
  * @param fixedUser whether the pods that the operator creates name a user id and a group id
  * @param pulling which images of the sidecar the nodes may pull
  * @param priorityClass the default class of members without an application; empty for none
+ * @param metricsSecret the Secret with the token for the metrics with names; empty if they are not served
  * @param webhook the settings of the webhook; null if it is not served
  */
 record OperatorConfig(
         String namespace, String pod, Map<String, String> podLabels, Set<String> watched, String sidecarImage,
         String lease, InetSocketAddress listen, Level logLevel, boolean fixedUser, Pulling pulling,
-        String priorityClass, Webhook.@Nullable Settings webhook) {
+        String priorityClass, String metricsSecret, Webhook.@Nullable Settings webhook) {
     static final String NAMESPACE = "SYNOD_OPERATOR_NAMESPACE";
     static final String POD = "SYNOD_OPERATOR_POD";
     static final String POD_LABELS = "SYNOD_OPERATOR_POD_LABELS";
@@ -47,6 +48,7 @@ record OperatorConfig(
     static final String WEBHOOK_LISTEN = "SYNOD_WEBHOOK_LISTEN";
     static final String PULL = "SYNOD_PULL_WITHOUT_REGISTRY";
     static final String PRIORITY_CLASS = "SYNOD_PRIORITY_CLASS";
+    static final String METRICS_SECRET = "SYNOD_METRICS_SECRET";
 
     private static final String PREFIX = "SYNOD_OPERATOR_";
     private static final Set<String> KNOWN =
@@ -87,7 +89,8 @@ record OperatorConfig(
                 matching(PULL, value(environment, PULL, "true"), BOOLEAN, "true or false").equals("true")
                         ? Pulling.ANY_IMAGE
                         : Pulling.NOT_WITHOUT_REGISTRY,
-                value(environment, PRIORITY_CLASS, ""), webhook(environment));
+                value(environment, PRIORITY_CLASS, ""), value(environment, METRICS_SECRET, ""),
+                webhook(environment));
     }
 
     OperatorSettings settings() {

@@ -5,6 +5,7 @@ import dev.synod.operator.api.ApiClients;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.api.WriteGate;
+import dev.synod.operator.health.MetricsToken;
 import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
@@ -80,6 +81,7 @@ final class Running {
     private final AgentSurvey survey;
     private final @Nullable Webhook webhook;
     private final Readiness readiness;
+    private final MetricsToken token;
     private final ProbeServer probes;
     /** The framework cannot be asked for this, because it does not respond until the start has ended. */
     private volatile boolean isStarted;
@@ -122,9 +124,16 @@ final class Running {
         readiness = webhook == null
                 ? new Readiness(labels::problem, () -> "", () -> true)
                 : new Readiness(labels::problem, sources::problem, webhook::readsWork);
-        probes = ProbeServer.start(config.listen(), this::notLive, this::notReady,
-                new ClusterMetrics(registry, reconciler::statuses, this::leads,
-                        webhook == null ? Map::of : webhook.refused()::durations, clock)::scrape);
+        var metrics = new ClusterMetrics(registry, reconciler::statuses, this::leads,
+                webhook == null ? Map::of : webhook.refused()::durations, clock);
+        token = new MetricsToken(client, config.namespace(), config.metricsSecret(), this::leads);
+        probes = ProbeServer.start(config.listen(), this::notLive, this::notReady, metrics::scrape,
+                token::accepts, out -> {
+                    out.write(metrics.scrapeNames());
+                    if (leads()) { // otherwise the series of members would appear twice
+                        members.writeMetrics(out);
+                    }
+                });
     }
 
     /**
@@ -157,6 +166,7 @@ final class Running {
         }
         teams.start(() -> leads() && sources.problem().isEmpty());
         survey.start(this::leads);
+        token.start();
     }
 
     private boolean leads() {
@@ -262,6 +272,7 @@ final class Running {
         isStopping = true;
         teams.close();
         survey.close();
+        token.close();
         operator.stop();
         labels.close();
         if (lease != null) {

@@ -48,8 +48,11 @@ final class ClusterMetricsTest {
         clusters.put(new Names("orders", "shop"), Serialization.unmarshal(
                 "members: [{zone: a}, {zone: a}, {zone: b}, {}]", CoordinationClusterStatus.class));
         assertThat(metrics.scrape()).contains("coordination_operator_active 1.0",
-                "coordinationcluster_zones{cluster_namespace=\"shop\",synod_dev_cluster=\"orders\"} 2.0",
-                "coordination_pods_refused_seconds{pod_namespace=\"shop\",workload=\"web\"} 180.0");
+                "coordinationcluster_zones{cluster_namespace=\"shop\",synod_dev_cluster=\"orders\"} 2.0");
+        assertThat(metrics.scrapeNames()).contains("coordination_operator_names 1.0",
+                "coordination_pods_refused_seconds{pod_namespace=\"shop\",workload=\"web\"} 180.0")
+                .doesNotContain("coordinationcluster_", "coordination_operator_active");
+        assertThat(metrics.scrape()).doesNotContain("web", "coordination_operator_names");
     }
 
     @Test

@@ -82,6 +82,8 @@ final class GeneratedObjectsOnApiServerTest {
                          "spec": {"agents": {"allow": [{"namespace": "%s"}, {"namespace": "%s"}]}}}"""
                         .formatted(odd, other)))
                 .isTrue();
+        api.kubectlSucceeds("", "-n", other, "create", "secret", "generic", "metrics",
+                "--from-literal=token=" + run);
         startOperator();
     }
 
@@ -89,6 +91,7 @@ final class GeneratedObjectsOnApiServerTest {
         operator = Running.start(OperatorConfig.of(Map.of(
                 OperatorConfig.IMAGE, "synod.example/none:1",
                 OperatorConfig.NAMESPACE, other,
+                OperatorConfig.METRICS_SECRET, "metrics",
                 OperatorConfig.WATCHED, odd + "," + other,
                 OperatorConfig.LISTEN, "127.0.0.1:" + ports.ports().getFirst()), "test"),
                 () -> ends.add("a watch has ended"));
@@ -183,10 +186,11 @@ final class GeneratedObjectsOnApiServerTest {
         await().atMost(SOON).untilAsserted(() -> assertThat(binding(odd, "deep").getStatus().problem())
                 .startsWith("the operator cannot read this CoordinationBinding: "
                         + "spec.agent.resources.requests.cpu is nested too deeply"));
-        await().atMost(SOON).untilAsserted(() -> assertThat(get("/metrics")).contains(
+        await().atMost(SOON).untilAsserted(() -> assertThat(get("/metrics/applications")).contains(
                 "synod_operator_unreadable{cache=\"bindings\",object_name=\"deep\",object_namespace=\"" + odd,
                 "synod_operator_unreadable{cache=\"pods with agents\",object_name=\"huge\"",
                 "synod_operator_unreadable{cache=\"pods of clusters\",object_name=\"huge\""));
+        assertThat(get("/metrics")).doesNotContain("object_name");
         await().atMost(SOON).untilAsserted(() -> assertThat(
                 new Selection<>(client, Event.class, odd, "", "reason=Unreadable").items())
                 .extracting(it -> it.getRegarding().getKind() + " " + it.getRegarding().getName())
@@ -197,8 +201,9 @@ final class GeneratedObjectsOnApiServerTest {
                 {"spec": {"agent": {"resources": {"requests": {"cpu": "10m"}}}}}""");
         await().atMost(SOON).until(() -> binding(odd, "deep").getStatus().agent() != null);
         await().atMost(SOON)
-                .untilAsserted(
-                        () -> assertThat(get("/metrics")).doesNotContain("synod_operator_unreadable{"));
+                .untilAsserted(() -> assertThat(get("/metrics/applications"))
+                        .contains("coordination_operator_names")
+                        .doesNotContain("synod_operator_unreadable{"));
     }
 
     /** The operator is ready, has all its lists, and serves a new binding of the other team. */
@@ -241,6 +246,7 @@ final class GeneratedObjectsOnApiServerTest {
         var probe =
                 (HttpURLConnection) URI.create("http://127.0.0.1:" + ports.ports().getFirst() + path).toURL()
                         .openConnection();
+        probe.setRequestProperty("Authorization", "Bearer " + run);
         try (InputStream body = probe.getResponseCode() == HttpURLConnection.HTTP_OK
                 ? probe.getInputStream()
                 : probe.getErrorStream()) {

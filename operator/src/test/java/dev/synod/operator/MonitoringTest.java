@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,9 +63,11 @@ final class MonitoringTest {
             client.resource(
                     new NamespaceBuilder().withNewMetadata().withName(namespace).endMetadata().build())
                     .create();
+            api.kubectlSucceeds("", "-n", namespace, "create", "secret", "generic", "metrics");
             Running operator = Running.start(
                     OperatorConfig.of(Map.of(OperatorConfig.IMAGE, "synod.example/none:1",
                             OperatorConfig.NAMESPACE, namespace, OperatorConfig.WATCHED, namespace,
+                            OperatorConfig.METRICS_SECRET, "metrics",
                             OperatorConfig.LEASE, "operator", OperatorConfig.LISTEN, HOST + ":8080"), "test"),
                     () -> {
                         throw new AssertionError("the Lease was lost");
@@ -72,8 +75,8 @@ final class MonitoringTest {
             try (PodsInJvm pods = new PodsInJvm(client, namespace, folder)) {
                 createCluster(client, pods);
                 Process agent = agent(client, pods.pods().getFirst());
-                try (Prometheus prometheus =
-                        new Prometheus(folder, HOST + ":9090", FILES.resolve("alerts.yaml"), targets(pods))) {
+                try (Prometheus prometheus = new Prometheus(folder, HOST + ":9090",
+                        FILES.resolve("alerts.yaml"), targets(pods), HOST + ":8080", token(client))) {
                     soon(() -> assertThat(prometheus.values("synod_agent_connected")).containsExactly(1.0));
                     useTheCluster(pods, prometheus);
                     checkDashboard(pods, prometheus);
@@ -90,6 +93,13 @@ final class MonitoringTest {
     private static void soon(ThrowingRunnable assertion) {
         await().atMost(Duration.ofMinutes(2)).pollInterval(Duration.ofMillis(300))
                 .ignoreExceptionsInstanceOf(IOException.class).untilAsserted(assertion);
+    }
+
+    private String token(KubernetesClient client) {
+        String token = await().atMost(Duration.ofMinutes(2)).until(() -> client.secrets()
+                .inNamespace(namespace).withName("metrics").require().getData().getOrDefault("token", ""),
+                value -> !value.isEmpty());
+        return new String(Base64.getDecoder().decode(token), StandardCharsets.UTF_8);
     }
 
     private void createCluster(KubernetesClient client, PodsInJvm pods) {
@@ -195,7 +205,9 @@ final class MonitoringTest {
             String query = variable.path("query").asText()
                     .replaceFirst("label_values\\((.*), (\\w+)\\)",
                             "count by ($2) ($1) unless on ($2) vector(0)");
-            if (variable.path("type").asText().equals("query")) {
+            // No client of this cluster belongs to a team.
+            if (variable.path("type").asText().equals("query")
+                    && !variable.path("name").asText().equals("team")) {
                 soon(() -> assertThat(prometheus.values(filled(query))).as(query).isNotEmpty());
             }
         }
@@ -203,7 +215,7 @@ final class MonitoringTest {
 
     private String filled(String query) {
         return query.replace("$namespace", namespace).replace("$cluster", "orders").replace("$agents", ".+")
-                .replace("$__rate_interval", "5m");
+                .replace("$team", ".*").replace("$__rate_interval", "5m");
     }
 
     /** All voters run on one node. Slow disks and processors depend on the machine. */

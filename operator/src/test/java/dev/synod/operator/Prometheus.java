@@ -25,17 +25,23 @@ final class Prometheus implements AutoCloseable {
     private final String address;
     private final Process process;
 
-    /** Starts it with the labels of each target, by the address of the target. */
-    Prometheus(Path folder, String address, Path rules, Map<String, Map<String, String>> targets)
-            throws IOException {
+    /**
+     * Starts it with the labels of each target, by the address of the target.
+     *
+     * @param operator the target that also serves the metrics with names
+     */
+    Prometheus(Path folder, String address, Path rules, Map<String, Map<String, String>> targets,
+            String operator, String token) throws IOException {
         this.address = address;
+        Map<String, Object> pods = Map.of("job_name", "pods", "static_configs", targets.entrySet().stream()
+                .map(it -> Map.of("targets", List.of(it.getKey()), "labels", it.getValue())).toList());
+        Map<String, Object> names = Map.of("job_name", "names", "metrics_path", "/metrics/applications",
+                "honor_labels", true, "authorization", Map.of("credentials", token), "static_configs",
+                List.of(Map.of("targets", List.of(operator), "labels",
+                        Objects.requireNonNull(targets.get(operator)))));
         Path configuration = Files.writeString(folder.resolve("prometheus.yaml"), Serialization.asJson(Map.of(
                 "global", Map.of("scrape_interval", "1s", "evaluation_interval", "1s"),
-                "rule_files", List.of(rules.toString()),
-                "scrape_configs",
-                List.of(Map.of("job_name", "pods", "static_configs", targets.entrySet().stream()
-                        .map(it -> Map.of("targets", List.of(it.getKey()), "labels", it.getValue()))
-                        .toList())))));
+                "rule_files", List.of(rules.toString()), "scrape_configs", List.of(pods, names))));
         process = new ProcessBuilder("prometheus", "--config.file=" + configuration,
                 "--storage.tsdb.path=" + folder.resolve("series"), "--web.listen-address=" + address)
                 .redirectErrorStream(true).redirectOutput(folder.resolve("prometheus.log").toFile()).start();

@@ -99,7 +99,10 @@ final class Follower<R extends HasMetadata> implements AutoCloseable {
 
     /** What the cache waits for. Empty if it is current, and also if the API server refuses the list. */
     String problem() {
-        return isCurrent() || state.isRefused ? "" : "the operator has no current list of " + selection;
+        // The readiness probe shows this to everybody, so it names no namespace.
+        return isCurrent() || state.isRefused
+                ? ""
+                : "the operator has no current list of " + HasMetadata.getPlural(selection.type());
     }
 
     boolean covers(String namespace) {

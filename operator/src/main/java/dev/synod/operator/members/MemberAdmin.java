@@ -19,13 +19,18 @@ import dev.synod.operator.tls.KeyMaterial;
 import dev.synod.operator.tls.MemberCertificates.Applicant;
 import dev.synod.operator.tls.Subject;
 import io.grpc.ClientInterceptor;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +45,9 @@ public final class MemberAdmin implements AutoCloseable {
 
     private final List<ClientInterceptor> interceptors;
     private final Channels channels;
+    /** How each cluster was last reached. */
+    private final Map<Names, Target> known = new ConcurrentHashMap<>();
+    private final Semaphore metricReads = new Semaphore(MemberMetrics.READS_MAX, true);
 
     /**
      * What the operator needs to reach the members of one cluster.
@@ -107,6 +115,7 @@ public final class MemberAdmin implements AutoCloseable {
      * because of a missing response.
      */
     public ObservedMembers look(Target target) {
+        known.put(target.names(), target);
         channels.keepOnly(target);
         return new MemberReader(channels, target).observation();
     }
@@ -210,8 +219,24 @@ public final class MemberAdmin implements AutoCloseable {
                 .atLeader(stub -> stub.raiseLevel(request));
     }
 
+    /**
+     * Writes the metrics with names of all observed clusters, in Prometheus' text format. It takes a few
+     * seconds at most, unless {@code out} blocks. Members that do not respond are left out.
+     */
+    public void writeMetrics(Writer out) throws IOException {
+        List<Target> targets = List.copyOf(known.values());
+        try {
+            new MemberMetrics(channels, metricReads, out).write(targets);
+        } finally {
+            // This may have opened connections to a cluster that was deleted meanwhile.
+            targets.stream().map(Target::names).filter(names -> !known.containsKey(names))
+                    .forEach(channels::forget);
+        }
+    }
+
     /** Closes the connections to a deleted cluster. */
     public void forget(Names names) {
+        known.remove(names);
         channels.forget(names);
     }
 

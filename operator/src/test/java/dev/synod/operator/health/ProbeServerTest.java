@@ -1,6 +1,7 @@
 package dev.synod.operator.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,6 +10,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -17,12 +22,16 @@ import org.junit.jupiter.api.Test;
 final class ProbeServerTest {
     private volatile String notLive = "";
     private volatile String notReady = "";
+    private final Semaphore scrapes = new Semaphore(0);
     private ProbeServer server;
 
     @BeforeEach
     void start() throws IOException {
         server = ProbeServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> notLive,
-                () -> notReady, () -> "some_metric 1\n");
+                () -> notReady, () -> "some_metric 1\n", "right"::equals, out -> {
+                    scrapes.acquireUninterruptibly();
+                    out.write("named_metric 1\n");
+                });
     }
 
     @AfterEach
@@ -50,16 +59,47 @@ final class ProbeServerTest {
     }
 
     @Test
+    void theMetricsWithNamesNeedTheToken() throws Exception {
+        scrapes.release();
+        for (String wrong : List.of("Bearer wrong", "Bearer", "right", "Basic right")) {
+            assertThat(get("/metrics/applications", wrong).statusCode()).as(wrong).isEqualTo(401);
+        }
+        assertThat(get("/metrics/applications", "bearer right").body()).isEqualTo("named_metric 1\n");
+    }
+
+    @Test
+    void scrapesThatWaitForMembersAreLimitedAndDelayNoProbe() throws Exception {
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                for (int i = 0; i < 4; i++) {
+                    var _ = threads.submit(() -> get("/metrics/applications", "Bearer right"));
+                }
+                await().atMost(Duration.ofMinutes(1)).until(() -> scrapes.getQueueLength() == 4);
+
+                assertThat(get("/healthz/live").statusCode()).isEqualTo(200);
+                assertThat(get("/metrics/applications", "Bearer right").statusCode()).isEqualTo(503);
+            } finally {
+                scrapes.release(4);
+            }
+        }
+    }
+
+    @Test
     void anUnknownPathIsAnsweredWithTheKnownOnes() throws Exception {
         assertThat(get("/").statusCode()).isEqualTo(404);
         assertThat(get("/").body()).contains("/healthz/live");
     }
 
     private HttpResponse<String> get(String path) throws Exception {
+        return get(path, "None");
+    }
+
+    private HttpResponse<String> get(String path, String authorization) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client
                     .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.address().getPort()
-                            + path)).build(), HttpResponse.BodyHandlers.ofString());
+                            + path)).header("Authorization", authorization).build(),
+                            HttpResponse.BodyHandlers.ofString());
         }
     }
 }

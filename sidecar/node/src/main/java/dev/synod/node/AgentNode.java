@@ -42,6 +42,9 @@ public final class AgentNode implements Running {
     private static final Logger LOG = LoggerFactory.getLogger(AgentNode.class);
     private static final Duration REFRESH = Duration.ofSeconds(5);
     private static final int END_SECONDS = 2;
+    /** For the probes, which every pod can ask. The refusal of a member can name the team of this agent. */
+    private static final String NO_MEMBER =
+            "this agent reaches no member of the cluster that is ready; its log has the reason";
 
     private final Settings settings;
     private final NodeRuntime runtime;
@@ -112,7 +115,7 @@ public final class AgentNode implements Running {
                 () -> ports.areOpen() && agent.connected() && !draining.get(), metrics,
                 campaign == null ? leading : campaign.withNotice(leading));
         probes.workBy(new WorkRoute(settings, agent.common().standing().probe(),
-                () -> agent.connected() ? "" : agent.whyNotConnected()));
+                () -> agent.connected() ? "" : NO_MEMBER));
         PodJobs jobs = settings.text(Setting.JOBS).isEmpty() ? null : runtime.own(ports.jobs(agent, leading));
         AtomicBoolean resigning = new AtomicBoolean();
         if (jobs != null || campaign != null) {
@@ -126,9 +129,7 @@ public final class AgentNode implements Running {
         Gauge.builder("synod.agent.stopping", () -> resigning.get() || draining.get() ? 1 : 0)
                 .description("agents: 1 once the agent knows that its pod is stopping")
                 .register(metrics.registry());
-        probes.explainBy(() -> agent.connected()
-                ? "its ports are not open, or it is stopping"
-                : agent.whyNotConnected());
+        probes.explainBy(() -> agent.connected() ? "its ports are not open, or it is stopping" : NO_MEMBER);
         ports.probes(new ProbeServer(probes), runtime.probes());
         ports.applications(agent, served);
         ports.opened();

@@ -1,6 +1,9 @@
 package dev.synod.node;
 
 import dev.synod.member.Member;
+import dev.synod.node.access.Access;
+import dev.synod.node.access.Caller;
+import dev.synod.node.access.Verb;
 import dev.synod.node.admin.AdminIdentity;
 import dev.synod.node.admin.AdminService;
 import dev.synod.node.core.Coordinator;
@@ -157,6 +160,7 @@ public final class Node implements Running {
                     () -> ready.getAsBoolean()
                             ? ""
                             : "this member has no leader, is behind, or is stopping"));
+            probes.showNamesTo(token -> mayAdminister(forApplications.access(), token));
             ports.probes(new ProbeServer(probes), runtime.probes());
             ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
                     served, security);
@@ -185,6 +189,11 @@ public final class Node implements Running {
             host.stop().join();
             throw e;
         }
+    }
+
+    private static boolean mayAdminister(Access access, String token) {
+        Caller caller = access.callerOf(token);
+        return caller != null && access.rightsOf(caller).prefixes(Verb.ADMINISTER).contains("");
     }
 
     // ---- parts --------------------------------------------------------------------------------------------

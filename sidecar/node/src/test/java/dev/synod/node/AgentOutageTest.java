@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.agent.Agent;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Shown;
 import dev.synod.node.settings.Setting;
@@ -83,6 +84,12 @@ final class AgentOutageTest {
                 .untilAsserted(() -> assertThat(probe(path)).containsPattern(pattern));
     }
 
+    /** The reason in the log and in errors. The probes do not show it. */
+    private void awaitReason(String text) {
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(((Agent) agent.api()).whyNotConnected()).contains(text));
+    }
+
     /** The error of a read with a deadline. A busy machine may deliver it too late, so it is repeated. */
     private Shown errorOfRead() {
         ManagedChannel channel =
@@ -104,7 +111,7 @@ final class AgentOutageTest {
     }
 
     @Test
-    void aRefusedConnectionIsReportedOnEveryPort() throws Exception {
+    void aRefusedConnectionIsReportedOnEveryPortOfThePod() throws Exception {
         var unused = new Socket(); // bound, so that nothing else listens there
         started.add(unused);
         unused.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -113,9 +120,10 @@ final class AgentOutageTest {
 
         start(settings(member));
 
-        awaitProbe("/healthz/started", "^503 starting: .*" + reason);
-        awaitProbe("/healthz/ready?or=started", "^503 starting: .*" + reason);
-        awaitProbe("/healthz/ready", "^503 not ready: .*" + reason);
+        awaitProbe("/healthz/started", "^503 starting: this agent reaches no member");
+        awaitProbe("/healthz/ready?or=started", "^503 starting: this agent reaches no member");
+        awaitProbe("/healthz/ready", "^503 not ready: this agent reaches no member");
+        awaitReason(reason);
         awaitProbe("/metrics", "synod_agent_failures_total.reason=\"refused\". [1-9]");
         assertThat(probe("/metrics")).contains("\nsynod_agent_connected 0");
         assertThat(probe("/healthz/live")).startsWith("200");
@@ -137,7 +145,8 @@ final class AgentOutageTest {
 
         for (var files : List.of(other.issue(PeerRole.AGENT), own.issue(PeerRole.OPERATOR))) {
             start(LoopbackMember.secured(settings, files));
-            awaitProbe("/healthz/started", "^503 .*a certificate was not accepted");
+            awaitReason("a certificate was not accepted");
+            assertThat(probe("/healthz/started")).startsWith("503");
         }
     }
 
@@ -147,12 +156,14 @@ final class AgentOutageTest {
             start(settings("127.0.0.1:" + member.ports().ofPeers()));
 
             awaitProbe("/healthz/started", "^200");
-            awaitProbe("/healthz/ready", "^503 .*it is not ready");
+            awaitReason("it is not ready");
+            awaitProbe("/healthz/ready", "^503");
             awaitProbe("/healthz/ready?or=started", "^200");
             assertThat(errorOfRead().reason()).isEqualTo("NO_LEADER");
         }
 
-        awaitProbe("/healthz/ready", "^503 .*refused");
+        awaitReason("refused");
+        awaitProbe("/healthz/ready", "^503");
         assertThat(probe("/healthz/started")).startsWith("200");
     }
 }

@@ -22,6 +22,7 @@ import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
+import dev.synod.node.agent.Agent;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -110,7 +111,9 @@ final class AllowedAgentsTest {
                 .build();
         await().atMost(Cluster.PATIENCE).untilAsserted(() -> {
             var response = http.send(request, BodyHandlers.ofString());
-            assertThat(response.statusCode() + " " + response.body()).containsPattern(pattern);
+            // Only the log and errors have the reason, because it names the team.
+            assertThat(response.statusCode() + " " + ((Agent) agent.api()).whyNotConnected())
+                    .containsPattern(pattern);
         });
     }
 

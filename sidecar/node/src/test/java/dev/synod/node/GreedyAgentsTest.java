@@ -15,7 +15,6 @@ import dev.synod.node.front.grpc.Received;
 import dev.synod.node.rpc.CallLimits;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,10 +83,8 @@ final class GreedyAgentsTest {
             sendUnread(2_000, "m".repeat(500), ByteString.EMPTY);
         }
 
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            await().atMost(Cluster.PATIENCE)
-                    .untilAsserted(() -> assertThat(MetricsDocumentTest.scrape(http, member.node))
-                            .containsPattern("synod_calls_refused_total.*RESOURCE_EXHAUSTED"));
-        }
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(MetricsDocumentTest.scrapeNames(member.node))
+                        .containsPattern("synod_calls_refused_total.*RESOURCE_EXHAUSTED"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
@@ -21,6 +22,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,6 +80,11 @@ final class GroupMetricsTest {
                 .filter(line -> line.startsWith("synod_group")).toList();
     }
 
+    /** The number of groups and the series with names are read one after the other, so they can differ. */
+    private static void soon(ThrowingRunnable assertion) {
+        await().atMost(Cluster.PATIENCE).untilAsserted(assertion);
+    }
+
     @Test
     void aGroupHasItsShardsByStateUntilItsReplicasAreGone() throws Exception {
         try (var cluster = new Cluster(folder, 1)) {
@@ -88,14 +95,14 @@ final class GroupMetricsTest {
             reply(member, new Command.AcquireLock(Request.unremembered(session),
                     "shop/_synod-group/orders/shard-8-0", "1", LockMode.EXCLUSIVE, 1, true));
 
-            assertThat(seriesWith(member, "state=\"running\"} 1")).containsOnly("synod_groups 1.0",
+            soon(() -> assertThat(seriesWith(member, "state=\"running\"} 1")).containsOnly("synod_groups 1.0",
                     "synod_group_replicas{orders,shop} 1.0", "synod_group_shards{orders,shop,running} 1.0",
                     "synod_group_shards{orders,shop,unclaimed} 2.0",
                     "synod_group_shards{orders,shop,no_capacity} 5.0",
-                    "synod_group_unserved_shards{orders,shop} 5.0");
+                    "synod_group_unserved_shards{orders,shop} 5.0"));
 
             reply(member, new Command.CloseSession(session));
-            assertThat(seriesWith(member, "synod_groups 0")).hasSize(1);
+            soon(() -> assertThat(seriesWith(member, "synod_groups 0")).hasSize(1));
         }
     }
 
@@ -131,10 +138,10 @@ final class GroupMetricsTest {
             store(member, 600, "noisy/group-#", 2, 0);
             store(member, 2, "shop/orders-#", 4, 0);
 
-            assertThat(seriesWith(member, "synod_groups 1202")).hasSize(1 + 501 * 3)
+            soon(() -> assertThat(seriesWith(member, "synod_groups 1202")).hasSize(1 + 501 * 3)
                     .noneMatch(line -> line.contains("healthy"))
                     .contains("synod_group_shards{orders-1,shop,unclaimed} 4.0",
-                            "synod_group_replicas{,} 702.0", "synod_group_shards{,,unclaimed} 204.0");
+                            "synod_group_replicas{,} 702.0", "synod_group_shards{,,unclaimed} 204.0"));
         }
     }
 }

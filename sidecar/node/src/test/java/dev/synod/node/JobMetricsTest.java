@@ -62,7 +62,8 @@ final class JobMetricsTest {
 
     static String metricsWith(Node member, String text) {
         try (var http = HttpClient.newHttpClient()) {
-            return await().atMost(PATIENCE).until(() -> MetricsDocumentTest.scrape(http, member),
+            return await().atMost(PATIENCE).until(
+                    () -> MetricsDocumentTest.scrape(http, member) + MetricsDocumentTest.scrapeNames(member),
                     metrics -> metrics.contains(text));
         }
     }

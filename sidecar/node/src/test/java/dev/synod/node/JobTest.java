@@ -30,9 +30,6 @@ import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,11 +143,8 @@ final class JobTest {
                 .map(job -> job.getSpec().getName()).toList();
     }
 
-    private String metrics() throws IOException {
-        URI uri = URI.create("http://127.0.0.1:" + sidecar.node.ports().ofProbes() + "/metrics");
-        try (InputStream in = uri.toURL().openStream()) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+    private String metrics() {
+        return MetricsDocumentTest.scrapeNames(sidecar.node);
     }
 
     @Test

@@ -2,8 +2,12 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.admin.v1.AdminServiceGrpc;
+import dev.synod.admin.v1.GetMetricsRequest;
 import dev.synod.node.settings.Setting;
 import dev.synod.repository.Repository;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -74,6 +78,18 @@ final class MetricsDocumentTest {
                         + JobMetricsTest.metricsWith(member, "synod_group_crashing_shard")
                         + scrape(http, agent);
             }
+        }
+    }
+
+    /** The metrics with names, as the operator reads them. */
+    static String scrapeNames(Node member) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", member.ports().ofAdmin()).usePlaintext().build();
+        try {
+            return AdminServiceGrpc.newBlockingStub(channel)
+                    .getMetrics(GetMetricsRequest.getDefaultInstance()).getText().toStringUtf8();
+        } finally {
+            channel.shutdownNow();
         }
     }
 

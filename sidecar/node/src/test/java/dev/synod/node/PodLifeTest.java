@@ -128,6 +128,12 @@ final class PodLifeTest {
             return granted.stream().filter(id -> id < REPLICA).toList();
         }
 
+        /** What the agent logs while the probe fails. */
+        String problemOfWork() {
+            return CompletableFuture.supplyAsync(
+                    () -> agent.api().common().standing().probe().ask(5_000_000_000L), agent.loop()).join();
+        }
+
         String probe(String query) throws IOException {
             try (Socket socket = Kubelet.send(agent.ports().ofProbes(), "GET /healthz/work" + query)) {
                 return Kubelet.answer(socket);
@@ -283,7 +289,8 @@ final class PodLifeTest {
         until(() -> pod.work().size() == 3);
         pod.client.send("{'drop':{'id':%s,'outcome':'JOB_OUTCOME_FAILED','error':'down'}}"
                 .formatted(pod.work().getLast()));
-        until(() -> pod.probe("").contains("in the group g, its work fails"));
+        until(() -> pod.problemOfWork().contains("in the group g, its work fails"));
+        assertThat(pod.probe("")).contains(" 503 ", "has not succeeded yet");
 
         pod.client.hold(WORK + 3, Kind.SHARD.hold);
         pod.client.hold(WORK + 4, Kind.SHARD.hold);

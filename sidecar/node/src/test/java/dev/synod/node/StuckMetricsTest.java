@@ -62,7 +62,7 @@ final class StuckMetricsTest {
             call(other, "LockService/ReleaseLock", lock);
 
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-                assertThat(MetricsDocumentTest.scrape(http, leader)).doesNotContain("work_name=\"export\"");
+                assertThat(MetricsDocumentTest.scrapeNames(leader)).doesNotContain("work_name=\"export\"");
                 assertThat(call(other, "ValueService/ListValues", "{'range':{'prefix':'_synod-'}}")
                         .getAsJsonArray("values")).isEmpty();
             });

@@ -5,6 +5,8 @@ import com.google.gson.JsonParser;
 import com.google.protobuf.util.JsonFormat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.synod.admin.v1.AdminServiceGrpc;
+import dev.synod.admin.v1.GetMetricsRequest;
 import dev.synod.cli.Run;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.node.AgentNode;
@@ -12,6 +14,8 @@ import dev.synod.node.Node;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.testing.LoopbackMember;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -77,6 +81,7 @@ final class ServedOffer implements AutoCloseable {
         probes("/healthz/work?seconds=5");
         for (Node node : nodes) {
             metrics(ask("GET", node.ports().ofProbes(), "/metrics", "").body());
+            metrics(metricsWithNames(node));
         }
         String endpoint = "127.0.0.1:" + nodes.getFirst().ports().ofNative();
         String admin = "127.0.0.1:" + nodes.getFirst().ports().ofAdmin();
@@ -187,6 +192,18 @@ final class ServedOffer implements AutoCloseable {
             var value = json.getAsJsonPrimitive();
             offer.has(subject, "field " + path
                     + (value.isNumber() ? ", a number" : value.isBoolean() ? ", true or false" : ", a text"));
+        }
+    }
+
+    /** The operator passes these on to Prometheus. */
+    private static String metricsWithNames(Node member) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress("127.0.0.1", member.ports().ofAdmin()).usePlaintext().build();
+        try {
+            return AdminServiceGrpc.newBlockingStub(channel)
+                    .getMetrics(GetMetricsRequest.getDefaultInstance()).getText().toStringUtf8();
+        } finally {
+            channel.shutdownNow();
         }
     }
 

@@ -77,6 +77,11 @@ public final class Access {
         }
     }
 
+    /** The teams that are in force. */
+    public Teams teams() {
+        return ofTeams.teams();
+    }
+
     private Rules rules() {
         return file == null ? Rules.OPEN : file.rules();
     }

@@ -11,21 +11,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Serves the {@link WorkProbe} at {@code /healthz/work}. */
+/**
+ * Serves the {@link WorkProbe} at {@code /healthz/work}. Only the log says why it fails, because the reason
+ * has the name of a group and the error of a block, which can contain a password.
+ */
 public final class WorkRoute implements Probes.Work {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkRoute.class);
     private static final Pattern QUERY = Pattern.compile("[^?]*(?:\\?seconds=(\\d{1,4}))?");
     private static final int SECONDS_MIN = 5;
     private static final int SECONDS_MAX = 3_600;
+    /** Everybody can ask, and the query changes the reason. */
+    private static final long LOG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final ProbeAnswer NO_WORK = ProbeAnswer.text(503, """
+            not ready: the work of this pod has not succeeded yet; the log of the sidecar and \
+            `synodctl group show` have the reason""");
 
     private final WorkProbe probe;
     private final Supplier<String> outage;
     private final Milestone passed;
+    private String logged = "";
+    private long loggedNanos;
 
     /**
      * Creates the route of a sidecar.
      *
-     * @param outage why the sidecar cannot serve its application; empty while it can
+     * @param outage why the sidecar cannot serve its application; empty while it can. Everybody may read it
      */
     public WorkRoute(Settings settings, WorkProbe probe, Supplier<String> outage) {
         Path started = settings.path(Setting.STARTED_FILE);
@@ -54,6 +67,15 @@ public final class WorkRoute implements Probes.Work {
         }
         // In an outage, the application can neither join nor work, and nobody should look for a bug in it.
         String cause = outage.get();
-        return ProbeAnswer.text(503, "not ready: " + (cause.isEmpty() ? problem : cause));
+        if (!cause.isEmpty()) {
+            return ProbeAnswer.text(503, "not ready: " + cause);
+        }
+        long nowNanos = System.nanoTime();
+        if (!problem.equals(logged) && (logged.isEmpty() || nowNanos - loggedNanos >= LOG_PAUSE_NANOS)) {
+            logged = problem;
+            loggedNanos = nowNanos;
+            LOG.info("the probe /healthz/work fails: {}", problem);
+        }
+        return NO_WORK;
     }
 }

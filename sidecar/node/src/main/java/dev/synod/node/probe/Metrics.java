@@ -33,26 +33,65 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** All meters of a process, and their text. */
+/**
+ * All meters of a process, and their text. Those with names of applications have a separate text, because
+ * everybody may read the others.
+ */
 public final class Metrics implements AutoCloseable {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final BulkThread bulk;
-    private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
-    private @Nullable Supplier<@Nullable NodeStatus> status;
+    private final Page open = new Page(registry);
+    private final Page named = new Page(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+    private volatile boolean hasMember;
     private volatile @Nullable NodeStatus latest;
     private @Nullable JvmGcMetrics collections;
     private boolean bound;
-    private @Nullable CompletableFuture<byte[]> text;
-    private long textNanos;
+
+    /** Metrics that are read together. */
+    private final class Page {
+        private final PrometheusMeterRegistry meters;
+        private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
+        private @Nullable CompletableFuture<byte[]> text;
+        private long textNanos;
+
+        Page(PrometheusMeterRegistry meters) {
+            this.meters = meters;
+        }
+
+        <T> void add(Supplier<List<T>> sample, Function<List<T>, MetricSnapshots> metrics) {
+            AtomicReference<List<T>> copy = new AtomicReference<>(List.of());
+            samplers.add(() -> copy.set(sample.get()));
+            MultiCollector collector = () -> metrics.apply(Objects.requireNonNull(copy.get()));
+            meters.getPrometheusRegistry().register(collector);
+        }
+
+        /** Runs {@code prepare} on the bulk thread before it creates a new text. */
+        CompletableFuture<byte[]> text(Runnable prepare) {
+            long now = System.nanoTime();
+            CompletableFuture<byte[]> last = text;
+            if (last != null && (!last.isDone() || now - textNanos < FRESH_NANOS)) {
+                return last;
+            }
+            samplers.forEach(Runnable::run);
+            CompletableFuture<byte[]> next = new CompletableFuture<>();
+            text = next;
+            textNanos = now;
+            bulk.execute(() -> {
+                prepare.run();
+                next.complete(meters.scrape().getBytes(StandardCharsets.UTF_8));
+            });
+            return next;
+        }
+    }
 
     /** Creates a registry without metrics. */
     public Metrics(BulkThread bulk) {
         this.bulk = bulk;
     }
 
-    /** The registry for the metrics of other classes. */
+    /** The registry for the metrics of other classes. Their labels must not have names of applications. */
     public PrometheusMeterRegistry registry() {
         return registry;
     }
@@ -63,7 +102,8 @@ public final class Metrics implements AutoCloseable {
      * @param now called on the event loop
      */
     public void ofMember(Supplier<@Nullable NodeStatus> now) {
-        status = now;
+        hasMember = true;
+        open.samplers.add(() -> latest = now.get());
     }
 
     private void bindMember() {
@@ -120,7 +160,7 @@ public final class Metrics implements AutoCloseable {
     /** Adds a gauge whose value can only be read on the event loop. */
     public void gaugeOfLoop(String name, String description, LongSupplier value) {
         AtomicLong sample = new AtomicLong();
-        samplers.add(() -> sample.set(value.getAsLong()));
+        open.samplers.add(() -> sample.set(value.getAsLong()));
         Gauge.builder(name, sample::get).description(description).register(registry);
     }
 
@@ -131,10 +171,12 @@ public final class Metrics implements AutoCloseable {
      * @param metrics converts the copy, on the bulk thread
      */
     public <T> void ofLoop(Supplier<List<T>> sample, Function<List<T>, MetricSnapshots> metrics) {
-        AtomicReference<List<T>> copy = new AtomicReference<>(List.of());
-        samplers.add(() -> copy.set(sample.get()));
-        MultiCollector collector = () -> metrics.apply(Objects.requireNonNull(copy.get()));
-        registry.getPrometheusRegistry().register(collector);
+        open.add(sample, metrics);
+    }
+
+    /** The same as {@link #ofLoop} for metrics whose labels have names of applications. */
+    public <T> void withNames(Supplier<List<T>> sample, Function<List<T>, MetricSnapshots> metrics) {
+        named.add(sample, metrics);
     }
 
     /** Adds the validity of the certificate in use, which ends when one certificate of its chain does. */
@@ -163,21 +205,12 @@ public final class Metrics implements AutoCloseable {
      * thread creates the text. It is created at most once a second, for any number of requests.
      */
     public CompletableFuture<byte[]> scrape() {
-        long now = System.nanoTime();
-        CompletableFuture<byte[]> last = text;
-        if (last != null && (!last.isDone() || now - textNanos < FRESH_NANOS)) {
-            return last;
-        }
-        latest = status == null ? null : status.get();
-        samplers.forEach(Runnable::run);
-        CompletableFuture<byte[]> next = new CompletableFuture<>();
-        text = next;
-        textNanos = now;
-        bulk.execute(() -> {
-            bind();
-            next.complete(registry.scrape().getBytes(StandardCharsets.UTF_8));
-        });
-        return next;
+        return open.text(this::bind);
+    }
+
+    /** The same for the metrics with names, which only clients with a credential may get. */
+    public CompletableFuture<byte[]> scrapeNames() {
+        return named.text(() -> {});
     }
 
     /**
@@ -189,7 +222,7 @@ public final class Metrics implements AutoCloseable {
             return;
         }
         bound = true;
-        if (status != null) {
+        if (hasMember) {
             bindMember();
         }
         new JvmMemoryMetrics().bindTo(registry);
@@ -209,5 +242,6 @@ public final class Metrics implements AutoCloseable {
             collections.close();
         }
         registry.close();
+        named.meters.close();
     }
 }

@@ -6,6 +6,7 @@ import dev.synod.node.rpc.Uncaught;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
@@ -27,7 +28,7 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     private static final long RESIGN_SECONDS = 360;
 
     /** A request; null if the client did not send valid HTTP. */
-    private record Asked(@Nullable String method, String uri, boolean keepAlive) {}
+    private record Asked(@Nullable String method, String uri, String authorization, boolean keepAlive) {}
 
     private final Probes probes;
     private final ConnectionLimit.Place place;
@@ -59,8 +60,10 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
         waiting.add(request.decoderResult().isSuccess()
-                ? new Asked(request.method().name(), request.uri(), HttpUtil.isKeepAlive(request))
-                : new Asked(null, "", false));
+                ? new Asked(request.method().name(), request.uri(),
+                        request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+                        HttpUtil.isKeepAlive(request))
+                : new Asked(null, "", "", false));
         run(context);
     }
 
@@ -89,7 +92,7 @@ final class ProbeConnection extends SimpleChannelInboundHandler<FullHttpRequest>
         place.served(true);
         CompletableFuture<ProbeAnswer> answer = asked.method == null
                 ? CompletableFuture.completedFuture(ProbeAnswer.text(400, "this is not an HTTP request"))
-                : probes.answer(asked.method, asked.uri, isLocal);
+                : probes.answer(asked.method, asked.uri, asked.authorization, isLocal);
         answering = answer;
         Uncaught.then(answer, given -> {
             answering = null;

@@ -1,21 +1,27 @@
 package dev.synod.node.probe;
 
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Answers requests about the state of the process, on a thread of its own. It knows whether the process is
  * alive, has started and is ready. Only metrics and elections need the event loop of the member.
+ *
+ * <p>Every pod can ask, and a proxy in this pod makes it look like a client on loopback. So no answer has a
+ * name or a text of an application, unless the request has a token.
  */
 public final class Probes {
     static final String RESIGN = "/v1/resign";
 
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String BEARER = "Bearer ";
     private static final long BEAT_SECONDS = 1;
     /**
      * A kubelet restarts the sidecar after three failed probes at intervals of 10 s, so 30 to 40 s after the
@@ -33,6 +39,7 @@ public final class Probes {
     private final Metrics metrics;
     private final Routes elections;
     private @Nullable Supplier<String> reason;
+    private Predicate<String> maySeeNames = _ -> false;
     private @Nullable Work work;
     private @Nullable Supplier<CompletableFuture<Boolean>> resignation;
 
@@ -71,7 +78,7 @@ public final class Probes {
         this.started = started;
         this.ready = ready;
         this.metrics = metrics;
-        this.elections = elections;
+        this.elections = new PublicRoutes(elections);
     }
 
     /** Replaces the reason in failed startup and readiness probes. Call it before the port listens. */
@@ -93,6 +100,15 @@ public final class Probes {
         work = route;
     }
 
+    /**
+     * Adds the metrics with names for some bearer tokens. Call it before the port listens.
+     *
+     * @param tokens whether a token may see all names; called on the event loop
+     */
+    public void showNamesTo(Predicate<String> tokens) {
+        maySeeNames = tokens;
+    }
+
     /** Starts to observe the event loop. */
     void watch() {
         own.scheduleWithFixedDelay(this::beat, 0, BEAT_SECONDS, TimeUnit.SECONDS);
@@ -107,9 +123,10 @@ public final class Probes {
      * Answers a request. Call on the event loop of the probes, where the answer completes, too. It never
      * fails.
      *
+     * @param authorization the value of this header; empty without one
      * @param isLocal whether both ends of the connection are on loopback
      */
-    CompletableFuture<ProbeAnswer> answer(String method, String uri, boolean isLocal) {
+    CompletableFuture<ProbeAnswer> answer(String method, String uri, String authorization, boolean isLocal) {
         if (resignation != null && method.equals("POST") && uri.equals(RESIGN)) {
             return isLocal
                     ? resignation.get().thenApplyAsync(Probes::resigned, own)
@@ -145,12 +162,22 @@ public final class Probes {
                     : now(503, "not ready: " + (reason == null
                             ? "there is no leader, or this member is behind, or it is stopping"
                             : reason.get()));
-            case "/metrics" -> requests.put(() -> metrics.scrape()
+            case "/metrics" -> requests.put(() -> metricsFor(authorization)
                     .thenApply(text -> new ProbeAnswer(200, METRICS_TYPE, text)));
             default -> now(404, """
                     not found; use /healthz/live, /healthz/ready, /healthz/started, /healthz/work, \
                     /metrics or /v1/elections/{name}/is-leader""");
         };
+    }
+
+    /** A wrong token is no error, because some scrapers send their own token to every target. */
+    private CompletableFuture<byte[]> metricsFor(String authorization) {
+        if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                || !maySeeNames.test(authorization.substring(BEARER.length()).strip())) {
+            return metrics.scrape();
+        }
+        return metrics.scrape().thenCombine(metrics.scrapeNames(), (open, named) -> ByteBuffer
+                .allocate(open.length + named.length).put(open).put(named).array());
     }
 
     private static ProbeAnswer resigned(boolean hasLeft) {

@@ -162,10 +162,10 @@ class ProbeServerTest {
         var resignations = new AtomicInteger();
         probes.resignBy(() -> CompletableFuture.completedFuture(resignations.incrementAndGet() > 1));
 
-        assertThat(probes.answer("POST", "/v1/resign", false).join().status()).isEqualTo(403);
+        assertThat(probes.answer("POST", "/v1/resign", "", false).join().status()).isEqualTo(403);
         assertThat(resignations).hasValue(0);
-        assertThat(probes.answer("POST", "/v1/resign", true).join().status()).isEqualTo(503);
-        assertThat(probes.answer("POST", "/v1/resign", true).join().status()).isEqualTo(200);
+        assertThat(probes.answer("POST", "/v1/resign", "", true).join().status()).isEqualTo(503);
+        assertThat(probes.answer("POST", "/v1/resign", "", true).join().status()).isEqualTo(200);
     }
 
     @Test

@@ -46,6 +46,10 @@ public final class Monitoring implements AutoCloseable {
             scrape_configs:
               - job_name: pods
                 file_sd_configs: [{files: [pods.json], refresh_interval: 2s}]
+              - job_name: names
+                honor_labels: true
+                authorization: {credentials_file: token}
+                file_sd_configs: [{files: [names.json], refresh_interval: 2s}]
               - job_name: apiserver
                 scheme: https
                 tls_config: {ca_file: ca.crt, cert_file: tls.crt, key_file: tls.key}
@@ -103,23 +107,44 @@ public final class Monitoring implements AutoCloseable {
     private void discover() {
         try {
             List<Map<String, Object>> targets = new ArrayList<>();
+            List<Map<String, Object>> withToken = new ArrayList<>();
             for (JsonNode monitor : monitors) {
+                JsonNode credentials = monitor.at("/podMetricsEndpoints/0/authorization/credentials");
+                if (credentials.isObject()) {
+                    replace("token", token(credentials));
+                }
+                var job = credentials.isObject() ? withToken : targets;
                 var selector =
                         Serialization.unmarshal(monitor.path("selector").toString(), LabelSelector.class);
                 client.pods().inAnyNamespace().withLabelSelector(selector).list().getItems()
-                        .forEach(pod -> targets.add(target(monitor, pod)));
+                        .forEach(pod -> job.add(target(monitor, pod)));
             }
-            Files.move(Files.writeString(folder.resolve("pods.new"), Serialization.asJson(targets)),
-                    folder.resolve("pods.json"), StandardCopyOption.ATOMIC_MOVE);
+            replace("pods.json", Serialization.asJson(targets));
+            replace("names.json", Serialization.asJson(withToken));
         } catch (KubernetesClientException | IOException e) {
             Progress.say("    Prometheus keeps its targets: " + e.getMessage());
         }
+    }
+
+    private void replace(String file, String text) throws IOException {
+        Files.move(Files.writeString(folder.resolve("next"), text), folder.resolve(file),
+                StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Empty until the chart is installed, and the operator has written it. */
+    private String token(JsonNode credentials) {
+        var secret = client.secrets().inNamespace("synod-system")
+                .withName(credentials.path("name").asText()).get();
+        String value =
+                secret == null ? "" : secret.getData().getOrDefault(credentials.path("key").asText(), "");
+        return new String(Base64.getDecoder().decode(value), StandardCharsets.UTF_8);
     }
 
     private static Map<String, Object> target(JsonNode monitor, Pod pod) {
         JsonNode endpoint = monitor.at("/podMetricsEndpoints/0");
         var meta = pod.getMetadata();
         var labels = new HashMap<>(Map.of("namespace", meta.getNamespace(), "pod", meta.getName()));
+        labels.put("__metrics_path__", endpoint.path("path").asText());
         monitor.path("podTargetLabels").forEach(
                 label -> labels.put(plain(label.asText()),
                         meta.getLabels().getOrDefault(label.asText(), "")));

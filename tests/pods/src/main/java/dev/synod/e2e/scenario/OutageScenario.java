@@ -209,8 +209,10 @@ final class OutageScenario extends InstalledScenario {
         awaitSuccess("kubectl events --for pod/plain | grep AgentMissing");
         awaitSuccess("kubectl events | grep 'ClusterMissing.*shop-'");
         assertThat(type("""
-                kubectl get --raw /api/v1/namespaces/synod-system/pods/$(kubectl -n synod-system get pods \
-                -o jsonpath={.items[0].metadata.name}):8080/proxy/metrics"""))
+                curl -sS --noproxy '*' -H "Authorization: Bearer $(kubectl -n synod-system get secret \
+                synod-operator-metrics -o jsonpath={.data.token} | base64 -d)" \
+                http://$(kubectl -n synod-system get pods \
+                -o jsonpath={.items[0].status.podIP}):8080/metrics/applications"""))
                 .contains("coordination_pods_unserved{pod_namespace=\"platform\",reason=\"AgentMissing\"} 1");
         type(OPERATOR + "0 && kubectl -n synod-system wait --for=delete --timeout=2m pods --all");
 

@@ -122,9 +122,7 @@ final class StandingScenario extends InstalledScenario {
         patchApplication("orders", "\"args\": [\"synodctl\", \"kv\", \"get\", \"no-such-key\"]");
         String broken = unreadyPod("orders");
 
-        awaitSuccess(
-                KUBECTL + "get --raw /api/v1/namespaces/platform/pods/%s:7403/proxy/healthz/work -v=8 2>&1"
-                        .formatted(broken) + " | grep 'its work fails'");
+        awaitSuccess(KUBECTL + "logs %s -c synod | grep 'healthz/work.*its work fails'".formatted(broken));
         awaitSuccess(SHOW + " | grep -E '^%s +settled +0 '".formatted(broken));
         assertThat(type(KUBECTL + "get deployment orders -o jsonpath={.status.readyReplicas}"))
                 .isEqualTo("2");

@@ -1,5 +1,8 @@
 package dev.synod.node.front.grpc;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.summingDouble;
+
 import dev.synod.member.ClientUsage;
 import dev.synod.member.ClientUsage.Report;
 import dev.synod.member.Member;
@@ -17,6 +20,7 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 
@@ -76,12 +80,23 @@ final class ApplicationMetrics {
         return waits.build();
     }
 
+    /** For a member, whose clients belong to all teams. */
     static MetricSnapshots ofRefusals(List<RefusedCalls.Count> counts) {
+        return refusals(counts, it -> Labels.of("client", it.client(), "code", it.code().name()));
+    }
+
+    /** For an agent. Everybody may read its metrics, and all its clients are in its pod. */
+    static MetricSnapshots ofRefusalsByCode(List<RefusedCalls.Count> counts) {
+        return refusals(counts, it -> Labels.of("code", it.code().name()));
+    }
+
+    private static MetricSnapshots refusals(List<RefusedCalls.Count> counts,
+            Function<RefusedCalls.Count, Labels> labels) {
         CounterSnapshot.Builder refused = CounterSnapshot.builder().name("synod_calls_refused")
-                .help("calls that ended with an error at this member or agent, by client and status code");
-        counts.forEach(it -> refused.dataPoint(CounterDataPointSnapshot.builder()
-                .labels(Labels.of("client", it.client(), "code", it.code().name())).value((double) it.calls())
-                .build()));
+                .help("calls that ended with an error, by status code, and at a member also by client");
+        counts.stream().collect(groupingBy(labels, summingDouble(it -> (double) it.calls())))
+                .forEach((series, calls) -> refused
+                        .dataPoint(CounterDataPointSnapshot.builder().labels(series).value(calls).build()));
         return MetricSnapshots.of(refused.build());
     }
 }

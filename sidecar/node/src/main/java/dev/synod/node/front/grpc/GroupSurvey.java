@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.ShardState;
 import dev.synod.node.front.grpc.Survey.Gauge;
 import dev.synod.node.front.grpc.Survey.Sample;
 import dev.synod.node.rpc.GroupMessages;
+import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayList;
@@ -16,6 +17,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A pass of a {@link Survey} over all groups. Those that get no name are added up in series without one. */
 final class GroupSurvey implements Survey.Pass {
@@ -34,13 +38,24 @@ final class GroupSurvey implements Survey.Pass {
             ShardState.SHARD_STATE_NO_CAPACITY, ShardState.SHARD_STATE_MOVING);
     /** Prometheus treats an empty label as a missing one. */
     private static final Labels UNNAMED = labels("", "");
+    private static final Pattern SESSION = Pattern.compile("(\\d{1,18})-");
 
+    private final TeamLabel teams;
     private final NamedSeries named = new NamedSeries();
     private final Map<Series, Double> unnamed = new HashMap<>();
     private String position = "";
     private int count;
 
     private record Series(Gauge gauge, Labels labels) {}
+
+    GroupSurvey(TeamLabel teams) {
+        this.teams = teams;
+    }
+
+    /** Whether a series has labels for names. The number of groups has none. */
+    static boolean hasNames(Sample sample) {
+        return !sample.gauge().equals(COUNT);
+    }
 
     /** The replicas and shards that were read for a group. */
     static int items(Group group) {
@@ -58,14 +73,14 @@ final class GroupSurvey implements Survey.Pass {
                 break;
             }
             Group group = GroupMessages.read(state, name, name);
-            count(group);
+            count(group, state);
             items += items(group);
         }
         position = scan.position();
         return !scan.isComplete();
     }
 
-    private void count(Group group) {
+    private void count(Group group, StateMachine state) {
         if (group.getReplicasCount() == 0) {
             return;
         }
@@ -74,11 +89,27 @@ final class GroupSurvey implements Survey.Pass {
                 ? ShardState.SHARD_STATE_RUNNING
                 : group.getExceptions(0).getState();
         boolean isWell = WELL.contains(worst) && unserved(group) == 0;
-        for (Sample left : named.offer(group.getName(), isWell, 0, series(group))) {
-            String state = left.labels().get("state");
-            unnamed.merge(new Series(left.gauge(), state == null ? UNNAMED : UNNAMED.add("state", state)),
-                    left.value(), Double::sum);
+        Labels team = teams.of(group.getName(), () -> group.getReplicasList().stream()
+                .map(replica -> TeamLabel.ofSession(session(replica, state))).reduce(TeamLabel::common)
+                .orElse(""));
+        for (Sample left : named.offer(group.getName(), isWell, 0, series(group, team))) {
+            unnamed.merge(new Series(left.gauge(), withoutName(left.labels())), left.value(), Double::sum);
         }
+    }
+
+    /** The id of a replica begins with the number of its session. */
+    private static @Nullable Session session(GroupReplica replica, StateMachine state) {
+        Matcher id = SESSION.matcher(replica.getId());
+        return id.lookingAt() ? state.session(Long.parseLong(id.group(1))) : null;
+    }
+
+    private static Labels withoutName(Labels labels) {
+        Labels rest = UNNAMED;
+        for (String kept : List.of("state", TeamLabel.NAME)) {
+            String value = labels.get(kept);
+            rest = value == null ? rest : rest.add(kept, value);
+        }
+        return rest;
     }
 
     /** With one shard for each replica, the others are numbers that are not in use, and no work waits. */
@@ -95,9 +126,9 @@ final class GroupSurvey implements Survey.Pass {
                 .mapToInt(ShardSet::getShardsCount).sum();
     }
 
-    private static List<Sample> series(Group group) {
+    private static List<Sample> series(Group group, Labels team) {
         Namespace namespace = Namespace.of(group.getName());
-        Labels labels = labels(namespace.name(), namespace.shown(group.getName()));
+        Labels labels = labels(namespace.name(), namespace.shown(group.getName())).merge(team);
         List<Sample> samples = new ArrayList<>();
         samples.add(new Sample(REPLICAS, labels, group.getReplicasCount()));
         int running = group.getShards();

@@ -1,38 +1,66 @@
 package dev.synod.node.front.grpc;
 
+import com.google.protobuf.UnsafeByteOperations;
+import dev.synod.admin.v1.AdminServiceGrpc;
+import dev.synod.admin.v1.GetMetricsRequest;
+import dev.synod.admin.v1.GetMetricsResponse;
 import dev.synod.node.agent.Upstream;
 import dev.synod.node.core.ZoneVersion;
 import dev.synod.node.front.FrontEnd;
 import dev.synod.node.front.FrontEndContext;
 import dev.synod.node.front.ServiceRegistry;
 import dev.synod.node.loop.MemberHost;
+import dev.synod.node.probe.Metrics;
+import dev.synod.node.rpc.Uncaught;
 import dev.synod.node.settings.Setting;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.stub.ServerCalls;
 import io.micrometer.core.instrument.Gauge;
+import java.util.concurrent.Executor;
 
 /** The native API over gRPC, on a port and optionally on a Unix socket. */
 public final class GrpcFrontEnd implements FrontEnd {
     @Override
     public void atMember(FrontEndContext sidecar, MemberHost member) {
-        sidecar.metrics().ofLoop(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
-        var jobs = new Survey(member, sidecar.loops().next(), new JobSurvey(member)::begin);
+        Metrics metrics = sidecar.metrics();
+        var teams = new TeamLabel(sidecar.api().common().access()::teams);
+        metrics.withNames(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
+        metrics.withNames(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
+        var jobs = new Survey(member, sidecar.loops().next(), new JobSurvey(member, teams)::begin);
         jobs.repeat();
-        sidecar.metrics().ofLoop(jobs::sample, JobSurvey::metric);
-        var groups = new Survey(member, sidecar.loops().next(), _ -> new GroupSurvey());
+        metrics.withNames(jobs::sample, JobSurvey::metric);
+        var groups = new Survey(member, sidecar.loops().next(), _ -> new GroupSurvey(teams));
         groups.repeat();
-        sidecar.metrics().ofLoop(groups::sample, Survey::metrics);
-        var stuck = new Survey(member, sidecar.loops().next(), new StuckSurvey(member)::begin);
+        metrics.withNames(groups::sample,
+                all -> Survey.metrics(all.stream().filter(GroupSurvey::hasNames).toList()));
+        metrics.ofLoop(groups::sample,
+                all -> Survey.metrics(all.stream().filter(it -> !GroupSurvey.hasNames(it)).toList()));
+        var stuck = new Survey(member, sidecar.loops().next(), new StuckSurvey(member, teams)::begin);
         stuck.repeat();
-        sidecar.metrics().ofLoop(stuck::sample, Survey::metrics);
+        metrics.withNames(stuck::sample, Survey::metrics);
+        sidecar.served().forAdministrators.add(getMetrics(metrics, sidecar.loops().next()));
         offer(sidecar);
+    }
+
+    private static ServerMethodDefinition<GetMetricsRequest, GetMetricsResponse> getMetrics(Metrics metrics,
+            Executor loop) {
+        return ServerMethodDefinition.create(AdminServiceGrpc.getGetMetricsMethod(),
+                ServerCalls.asyncUnaryCall((_, responses) -> Uncaught.then(metrics.scrapeNames(),
+                        text -> loop.execute(() -> {
+                            responses.onNext(GetMetricsResponse.newBuilder()
+                                    .setText(UnsafeByteOperations.unsafeWrap(text)).build());
+                            responses.onCompleted();
+                        }))));
     }
 
     @Override
     public void atAgent(FrontEndContext sidecar, Upstream members) {
+        sidecar.metrics().ofLoop(sidecar.api().common().refused()::counts,
+                ApplicationMetrics::ofRefusalsByCode);
         offer(sidecar);
     }
 
     private static void offer(FrontEndContext sidecar) {
-        sidecar.metrics().ofLoop(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
         Gauge.builder("synod.zone.data", () -> 1).tag("version", ZoneVersion.read())
                 .description("1 for the version of the time zones that schedules of jobs use")
                 .register(sidecar.metrics().registry());

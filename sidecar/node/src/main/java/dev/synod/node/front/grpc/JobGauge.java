@@ -31,13 +31,14 @@ final class JobGauge {
      * The series of one job.
      *
      * @param name its name with the namespace
-     * @param counted the labels under which {@link #COUNT} has it
+     * @param team its {@link TeamLabel}
+     * @param counted the other labels under which {@link #COUNT} has it
      */
-    static List<Sample> of(String name, Labels counted, List<Run> runs) {
+    static List<Sample> of(String name, Labels team, Labels counted, List<Run> runs) {
         int slash = name.indexOf('/');
         // Prometheus sets the labels "job" and "namespace" itself.
-        Labels job =
-                Labels.of("job_namespace", name.substring(0, slash), "job_name", name.substring(slash + 1));
+        Labels job = team.merge(
+                Labels.of("job_namespace", name.substring(0, slash), "job_name", name.substring(slash + 1)));
         List<Sample> samples = new ArrayList<>(List.of(new Sample(STATE, job.merge(counted), 1)));
         if (isStopping(runs)) {
             samples.add(new Sample(STOPPING, job, 1));

@@ -8,11 +8,14 @@ import dev.synod.node.loop.MemberHost;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
+import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -30,10 +33,12 @@ import java.util.stream.Stream;
  */
 final class JobSurvey {
     private static final int SLICE_VALUES = 64;
+    private static final int SLICE_SESSIONS = 256;
     /** Further clients are counted together, which limits the number of time series. */
     private static final int CLIENTS_MAX = 50;
 
     private final MemberHost host;
+    private final TeamLabel teams;
     /** The commands that are under way. */
     private int removals;
 
@@ -43,9 +48,34 @@ final class JobSurvey {
         private final Set<String> clients = new HashSet<>();
         private String lastTeam = "";
         private final NamedSeries named = new NamedSeries();
+        private final Iterator<Session> sessions;
+        /**
+         * The teams of open sessions, by their identities and their client names. A job has no session
+         * between its runs, but its record names the client that wrote it.
+         */
+        private final Map<String, String> teamsOfClients = new HashMap<>();
+
+        Pass(List<Session> sessions) {
+            this.sessions = sessions.iterator();
+        }
+
+        private void readSessions() {
+            for (int i = 0; i < SLICE_SESSIONS && sessions.hasNext(); i++) {
+                Session session = sessions.next();
+                String team = TeamLabel.ofSession(session);
+                if (!team.isEmpty()) {
+                    teamsOfClients.merge(session.identity(), team, TeamLabel::common);
+                    teamsOfClients.merge(ClientUsage.nameOf(session.identity()), team, TeamLabel::common);
+                }
+            }
+        }
 
         @Override
         public boolean readSlice(StateMachine state) {
+            readSessions();
+            if (sessions.hasNext()) {
+                return true;
+            }
             var jobs = new StoredJobs(state);
             for (int left = SLICE_VALUES; left > 0 && !unread.isEmpty();) {
                 KeyRange keys = unread.remove();
@@ -68,7 +98,8 @@ final class JobSurvey {
 
         private void count(StoredJobs.Entry job) {
             JobRecord record = job.record();
-            String client = ClientUsage.nameOf(record == null ? "" : record.writer());
+            String writer = record == null ? "" : record.writer();
+            String client = ClientUsage.nameOf(writer);
             // One team may have used up the names, so each other one gets a name for its first problem.
             String team = job.name().substring(0,
                     job.name().indexOf('/', job.name().indexOf('/') + 1) + 1);
@@ -79,17 +110,19 @@ final class JobSurvey {
             }
             String state = job.state().name().substring("JOB_STATE_".length()).toLowerCase(Locale.ROOT);
             Labels labels = labels(clients.contains(client) ? client : ClientUsage.OTHER, state);
-            counts.merge(labels, 1, Integer::sum);
-            name(job, labels);
+            Labels owner = teams.of(job.name(),
+                    () -> teamsOfClients.getOrDefault(writer, teamsOfClients.getOrDefault(client, "")));
+            counts.merge(labels.merge(owner), 1, Integer::sum);
+            name(job, owner, labels);
         }
 
-        private void name(StoredJobs.Entry job, Labels labels) {
+        private void name(StoredJobs.Entry job, Labels team, Labels labels) {
             JobRecord record = Objects.requireNonNullElse(job.record(), JobRecord.NONE);
             boolean isWell = !JobGauge.isStopping(record.runs())
                     && (job.state() == JobState.JOB_STATE_OK || job.state() == JobState.JOB_STATE_PAUSED);
             // By their next time, abandoned jobs come after those in use.
             named.offer(job.name(), isWell, isWell ? 0 : record.next(),
-                    JobGauge.of(job.name(), labels, record.runs()));
+                    JobGauge.of(job.name(), team, labels, record.runs()));
         }
 
         @Override
@@ -99,12 +132,13 @@ final class JobSurvey {
         }
     }
 
-    JobSurvey(MemberHost host) {
+    JobSurvey(MemberHost host, TeamLabel teams) {
         this.host = host;
+        this.teams = teams;
     }
 
     Survey.Pass begin(StateMachine state) {
-        var pass = new Pass();
+        var pass = new Pass(state.sessions());
         new StoredJobs(state).keyPrefixes("").forEach(prefix -> pass.unread.add(KeyRange.prefix(prefix)));
         return pass;
     }

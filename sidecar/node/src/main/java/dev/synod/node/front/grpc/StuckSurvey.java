@@ -7,6 +7,7 @@ import dev.synod.node.loop.MemberHost;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
+import dev.synod.state.Label;
 import dev.synod.state.StateMachine;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ final class StuckSurvey {
     private static final int REMOVALS_MAX = 16;
 
     private final MemberHost host;
+    private final TeamLabel teams;
     /** The commands that are under way. */
     private int removals;
 
@@ -71,8 +73,10 @@ final class StuckSurvey {
             Labels labels =
                     Labels.of("kind", kind, "work_namespace", work.getNamespace(), "work_name",
                             work.getName());
-            counts.computeIfAbsent(new Namespace(work.getNamespace()).stored(work.getName()),
-                    _ -> new HashMap<>()).merge(labels, 1, Integer::sum);
+            String stored = new Namespace(work.getNamespace()).stored(work.getName());
+            Labels team = teams.of(stored,
+                    () -> work.getClaimant().getLabelsOrDefault(Label.KUBERNETES_NAMESPACE, ""));
+            counts.computeIfAbsent(stored, _ -> new HashMap<>()).merge(labels.merge(team), 1, Integer::sum);
         }
 
         private void endNamespace() {
@@ -92,8 +96,9 @@ final class StuckSurvey {
         }
     }
 
-    StuckSurvey(MemberHost host) {
+    StuckSurvey(MemberHost host, TeamLabel teams) {
         this.host = host;
+        this.teams = teams;
     }
 
     Survey.Pass begin(StateMachine state) {
