@@ -19,7 +19,7 @@ public final class AdminRoles implements ServerInterceptor {
     private static final Set<String> LOOKING = Stream.of(
             AdminServiceGrpc.getGetStatusMethod(), AdminServiceGrpc.getConfirmStatusMethod(),
             AdminServiceGrpc.getGetDigestMethod(), AdminServiceGrpc.getStreamBackupMethod(),
-            AdminServiceGrpc.getGetMetricsMethod())
+            AdminServiceGrpc.getGetMetricsMethod(), AdminServiceGrpc.getListTroublesMethod())
             .map(MethodDescriptor::getFullMethodName).collect(Collectors.toUnmodifiableSet());
 
     private final ServerInterceptor lookers;

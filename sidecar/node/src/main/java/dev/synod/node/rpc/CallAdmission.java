@@ -62,6 +62,7 @@ final class CallAdmission {
     /** The call that is being handled. */
     private @Nullable OpenCall<?, ?> current;
     private BiPredicate<Caller, DeleteValueRequest> ownKeys = (caller, deletion) -> false;
+    private volatile CallObserver observer = CallObserver.NONE;
     private boolean draining;
     private boolean looking;
 
@@ -196,6 +197,14 @@ final class CallAdmission {
 
     RefusedCalls refused() {
         return refused;
+    }
+
+    void observeCalls(CallObserver next) {
+        observer = next;
+    }
+
+    CallObserver observer() {
+        return observer;
     }
 
     ByteBudget answers() {

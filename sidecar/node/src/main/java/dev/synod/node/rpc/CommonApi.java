@@ -101,6 +101,11 @@ public final class CommonApi {
         return audit;
     }
 
+    /** Sets the observer of calls, before the ports open. */
+    public void observeCalls(CallObserver observer) {
+        gate.observeCalls(observer);
+    }
+
     /** The calls that ended with an error. */
     public RefusedCalls refused() {
         return gate.refused();

@@ -37,6 +37,7 @@ public final class Connection {
 
     private static final AtomicLong NAMES = new AtomicLong();
     private static final int FORMER_MAX = 64;
+    private static final int SEARCHED_MAX = 256;
 
     private final CallLimits limits;
     private final Caller peer;
@@ -190,6 +191,12 @@ public final class Connection {
             }
         }
         return 0;
+    }
+
+    /** The number of a session of an application; 0 if it has none among the first ones. */
+    long anySessionOf(long application) {
+        return sessions.values().stream().limit(SEARCHED_MAX).filter(it -> it.application() == application)
+                .mapToLong(Session::number).findFirst().orElse(0);
     }
 
     /** Whether a session is attached over this connection, or was. */

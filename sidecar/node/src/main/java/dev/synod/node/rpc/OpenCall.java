@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import com.google.rpc.ErrorInfo;
 import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
@@ -76,6 +77,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     /** Whether the answer was discarded, so that further messages of the handler are ignored. */
     private boolean again;
     private @Nullable Kept<R> kept;
+    private CallObserver.@Nullable Outcome observed;
     private boolean closed;
     private boolean over;
     private boolean gaveUp;
@@ -297,6 +299,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     }
 
     private void pass(R message) {
+        if (observed != null) {
+            observed.served();
+            observed = null;
+        }
         releaseRequest();
         try {
             super.sendMessage(message);
@@ -390,6 +396,11 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         closed = true;
         releaseRequest();
         authorization.ended(status);
+        ErrorInfo error =
+                observed == null || status.isOk() ? null : Errors.info(status.asRuntimeException(trailers));
+        if (observed != null && error != null) {
+            observed.refused(error.getReason());
+        }
         super.close(status, trailers);
     }
 
@@ -506,6 +517,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         @Override
         public void onMessage(Q message) {
             delivered.run();
+            observed = gate.observer().requested(message, keyFilter);
             StatusRuntimeException denial = denial(message);
             if (denial != null) {
                 giveUp(denial);

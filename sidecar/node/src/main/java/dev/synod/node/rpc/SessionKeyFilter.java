@@ -101,6 +101,11 @@ public final class SessionKeyFilter {
         return connection;
     }
 
+    /** The number of a session of this client; 0 if none is found. */
+    public long anySession() {
+        return connection.anySessionOf(application);
+    }
+
     public long application() {
         return application;
     }

@@ -19,7 +19,7 @@ final class AdminRolesTest {
                         Collectors.mapping(MethodDescriptor::getBareMethodName, Collectors.toSet())));
 
         assertThat(methods.get(true)).containsExactlyInAnyOrder("GetStatus", "ConfirmStatus", "GetDigest",
-                "StreamBackup", "GetMetrics");
+                "StreamBackup", "GetMetrics", "ListTroubles");
         assertThat(methods.get(false)).containsExactlyInAnyOrder("Format", "Activate", "Reconfigure",
                 "AddObserver", "RemoveObserver", "RaiseLevel", "TransferLeadership",
                 "InstallCertificate", "RequestCertificate", "ImportNodes");

@@ -41,6 +41,7 @@ final class GroupSurvey implements Survey.Pass {
     private static final Pattern SESSION = Pattern.compile("(\\d{1,18})-");
 
     private final TeamLabel teams;
+    private final TroubleFindings findings;
     private final NamedSeries named = new NamedSeries();
     private final Map<Series, Double> unnamed = new HashMap<>();
     private String position = "";
@@ -48,8 +49,9 @@ final class GroupSurvey implements Survey.Pass {
 
     private record Series(Gauge gauge, Labels labels) {}
 
-    GroupSurvey(TeamLabel teams) {
+    GroupSurvey(TeamLabel teams, TroubleFindings findings) {
         this.teams = teams;
+        this.findings = findings;
     }
 
     /** Whether a series has labels for names. The number of groups has none. */
@@ -85,6 +87,7 @@ final class GroupSurvey implements Survey.Pass {
             return;
         }
         count++;
+        findings.group(group, unserved(group) > 0);
         ShardState worst = group.getExceptionsCount() == 0
                 ? ShardState.SHARD_STATE_RUNNING
                 : group.getExceptions(0).getState();

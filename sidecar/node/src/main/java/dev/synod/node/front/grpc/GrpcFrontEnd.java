@@ -16,6 +16,7 @@ import dev.synod.node.settings.Setting;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.ServerCalls;
 import io.micrometer.core.instrument.Gauge;
+import java.util.List;
 import java.util.concurrent.Executor;
 
 /** The native API over gRPC, on a port and optionally on a Unix socket. */
@@ -26,19 +27,25 @@ public final class GrpcFrontEnd implements FrontEnd {
         var teams = new TeamLabel(sidecar.api().common().access()::teams);
         metrics.withNames(() -> ApplicationMetrics.sample(member.loop()), ApplicationMetrics::ofUsage);
         metrics.withNames(sidecar.api().common().refused()::counts, ApplicationMetrics::ofRefusals);
-        var jobs = new Survey(member, sidecar.loops().next(), new JobSurvey(member, teams)::begin);
+        var troubles = new TroubleService(member, sidecar.api().common().access());
+        sidecar.api().common().observeCalls(troubles.refusals());
+        var jobs = new Survey(member, sidecar.loops().next(),
+                troubles.following(new JobSurvey(member, teams)::begin));
         jobs.repeat();
         metrics.withNames(jobs::sample, JobSurvey::metric);
-        var groups = new Survey(member, sidecar.loops().next(), _ -> new GroupSurvey(teams));
+        var groups = new Survey(member, sidecar.loops().next(),
+                troubles.following((_, findings) -> new GroupSurvey(teams, findings)));
         groups.repeat();
         metrics.withNames(groups::sample,
                 all -> Survey.metrics(all.stream().filter(GroupSurvey::hasNames).toList()));
         metrics.ofLoop(groups::sample,
                 all -> Survey.metrics(all.stream().filter(it -> !GroupSurvey.hasNames(it)).toList()));
-        var stuck = new Survey(member, sidecar.loops().next(), new StuckSurvey(member, teams)::begin);
+        var stuck = new Survey(member, sidecar.loops().next(),
+                troubles.following(new StuckSurvey(member, teams)::begin));
         stuck.repeat();
         metrics.withNames(stuck::sample, Survey::metrics);
         sidecar.served().forAdministrators.add(getMetrics(metrics, sidecar.loops().next()));
+        sidecar.served().forAdministrators.add(troubles.method(List.of(jobs, groups, stuck)));
         offer(sidecar);
     }
 

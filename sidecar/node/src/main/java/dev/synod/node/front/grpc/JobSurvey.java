@@ -48,6 +48,7 @@ final class JobSurvey {
         private final Set<String> clients = new HashSet<>();
         private String lastTeam = "";
         private final NamedSeries named = new NamedSeries();
+        private final TroubleFindings findings;
         private final Iterator<Session> sessions;
         /**
          * The teams of open sessions, by their identities and their client names. A job has no session
@@ -55,7 +56,8 @@ final class JobSurvey {
          */
         private final Map<String, String> teamsOfClients = new HashMap<>();
 
-        Pass(List<Session> sessions) {
+        Pass(List<Session> sessions, TroubleFindings findings) {
+            this.findings = findings;
             this.sessions = sessions.iterator();
         }
 
@@ -88,6 +90,7 @@ final class JobSurvey {
                     StoredJobs.Entry job = jobs.entry(value);
                     if (job != null) {
                         count(job);
+                        findings.job(job);
                     } else {
                         removeIfExpired(value, jobs.nowSeconds());
                     }
@@ -137,8 +140,8 @@ final class JobSurvey {
         this.teams = teams;
     }
 
-    Survey.Pass begin(StateMachine state) {
-        var pass = new Pass(state.sessions());
+    Survey.Pass begin(StateMachine state, TroubleFindings findings) {
+        var pass = new Pass(state.sessions(), findings);
         new StoredJobs(state).keyPrefixes("").forEach(prefix -> pass.unread.add(KeyRange.prefix(prefix)));
         return pass;
     }

@@ -39,7 +39,12 @@ final class StuckSurvey {
         /** The series of the current namespace, by their stored names. */
         private final Map<String, Map<Labels, Integer>> counts = new TreeMap<>();
         private final NamedSeries named = new NamedSeries();
+        private final TroubleFindings findings;
         private double unnamed;
+
+        Pass(TroubleFindings findings) {
+            this.findings = findings;
+        }
 
         @Override
         public boolean readSlice(StateMachine state) {
@@ -54,6 +59,7 @@ final class StuckSurvey {
                         outdated.add(value);
                     } else {
                         count(work);
+                        findings.stuck(work);
                     }
                 }
                 remove(outdated);
@@ -101,8 +107,8 @@ final class StuckSurvey {
         this.teams = teams;
     }
 
-    Survey.Pass begin(StateMachine state) {
-        var pass = new Pass();
+    Survey.Pass begin(StateMachine state, TroubleFindings findings) {
+        var pass = new Pass(findings);
         new StuckRecords(state).namespaces("").forEach(it -> pass.unread.add(StuckRecords.keys(it)));
         return pass;
     }
