@@ -30,6 +30,9 @@ spec:
     - jsonPath: ".status.conditions[?(@.type==\"Ready\")].status"
       name: "Ready"
       type: "string"
+    - jsonPath: ".status.conditions[?(@.type==\"WorkHealthy\")].reason"
+      name: "Work"
+      type: "string"
     - jsonPath: ".metadata.creationTimestamp"
       name: "Age"
       type: "date"
@@ -224,7 +227,8 @@ spec:
                   \ can use this binding. Degraded, only while it is true: the binding\
                   \ is ready, but its objects cannot be kept current. NamesShared,\
                   \ only while it is true: the team has no Synod namespace of its\
-                  \ own."
+                  \ own. WorkHealthy, once the members have reported: no job or group\
+                  \ of this namespace is in trouble."
                 items:
                   properties:
                     lastTransitionTime:
@@ -251,7 +255,7 @@ spec:
                       - "Unknown"
                       type: "string"
                     type:
-                      description: "Type of the condition: Allowed or Ready."
+                      description: "Type of the condition, such as Ready."
                       maxLength: 64
                       minLength: 1
                       type: "string"
@@ -270,6 +274,41 @@ spec:
               observedGeneration:
                 description: "Generation of the spec to which this status applies."
                 type: "integer"
+              troubles:
+                description: "The jobs and groups of this namespace that are refused,\
+                  \ overdue or failing, and its stuck work. The most serious cases\
+                  \ come first."
+                items:
+                  properties:
+                    kind:
+                      description: "Job or Group; for stuck work also Lock or Election."
+                      type: "string"
+                    name:
+                      description: "The name. It begins with @NAMESPACE/ if it is\
+                        \ in another Synod namespace."
+                      type: "string"
+                    nextStep:
+                      description: "What to do, or the command that shows the error."
+                      type: "string"
+                    pod:
+                      description: "A pod that has had this trouble, if one is known."
+                      type: "string"
+                    reason:
+                      description: "MissingRight, NoSpace, Stuck, Failing, Overdue,\
+                        \ Unserved or Missed."
+                      type: "string"
+                    since:
+                      description: "When the operator first learned of it."
+                      type: "string"
+                  required:
+                  - "kind"
+                  - "name"
+                  - "nextStep"
+                  - "reason"
+                  - "since"
+                  type: "object"
+                maxItems: 8
+                type: "array"
             type: "object"
         required:
         - "spec"

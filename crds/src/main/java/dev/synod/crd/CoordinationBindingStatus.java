@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param observedGeneration generation of the spec to which this status applies
  * @param conditions one of each type
  * @param agent what new pods get; null unless the binding is ready
+ * @param troubles the jobs and groups of the team that are in trouble
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -26,10 +27,15 @@ public record CoordinationBindingStatus(
         @JsonPropertyDescription("""
                 Allowed: the cluster allows this namespace. Ready: pods can use this binding. Degraded, only \
                 while it is true: the binding is ready, but its objects cannot be kept current. NamesShared, \
-                only while it is true: the team has no Synod namespace of its own.""") @Size(
+                only while it is true: the team has no Synod namespace of its own. WorkHealthy, once \
+                the members have reported: no job or group of this namespace is in trouble.""") @Size(
                 max = 16) List<Condition> conditions,
         @JsonPropertyDescription("""
-                What new pods get. Set only while the binding is ready.""") @Nullable Agent agent) {
+                What new pods get. Set only while the binding is ready.""") @Nullable Agent agent,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonPropertyDescription("""
+                The jobs and groups of this namespace that are refused, overdue or failing, and its stuck \
+                work. The most serious cases come first.""") @Size(
+                max = TeamTrouble.LISTED_MAX) List<TeamTrouble> troubles) {
     /** The type of the condition that says whether the cluster allows the namespace. */
     public static final String ALLOWED = "Allowed";
     /** The type of the condition that says whether pods can use the binding. */
@@ -38,6 +44,8 @@ public record CoordinationBindingStatus(
     public static final String DEGRADED = "Degraded";
     /** The type of the condition of a binding, and of its cluster, while its team is not separate. */
     public static final String NAMES_SHARED = "NamesShared";
+    /** The type of the condition that says whether {@link #troubles} is empty. */
+    public static final String WORK_HEALTHY = "WorkHealthy";
 
     /** The message of a binding whose status no operator has written. */
     static final String UNSEEN = """
@@ -45,10 +53,17 @@ public record CoordinationBindingStatus(
             this namespace""";
 
     public CoordinationBindingStatus(@Nullable Long observedGeneration, @Nullable List<Condition> conditions,
-            @Nullable Agent agent) {
+            @Nullable Agent agent, @Nullable List<TeamTrouble> troubles) {
         this.observedGeneration = observedGeneration;
         this.conditions = conditions == null ? List.of() : List.copyOf(conditions);
         this.agent = agent;
+        this.troubles = troubles == null ? List.of() : List.copyOf(troubles);
+    }
+
+    /** A status without troubles. */
+    public CoordinationBindingStatus(@Nullable Long observedGeneration, @Nullable List<Condition> conditions,
+            @Nullable Agent agent) {
+        this(observedGeneration, conditions, agent, null);
     }
 
     /** Why {@link #agent} is null, as one sentence for the user. */

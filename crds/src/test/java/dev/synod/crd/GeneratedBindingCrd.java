@@ -39,13 +39,14 @@ final class GeneratedBindingCrd {
         status.setDefault(Serialization.unmarshal(UNSEEN, JsonNode.class));
         GeneratedCrd.asMap(property(status, "conditions"), "type");
         JSONSchemaProps condition = property(status, "conditions").getItems().getSchema();
-        property(condition, "type").setDescription("Type of the condition: Allowed or Ready.");
+        property(condition, "type").setDescription("Type of the condition, such as Ready.");
         property(condition, "lastTransitionTime").setFormat("date-time");
         SchemaFields.of(root).values().forEach(GeneratedCrd::completeRules);
         String ready = ".status.conditions[?(@.type==\"Ready\")]";
         crd.getSpec().getVersions().getFirst().setAdditionalPrinterColumns(List.of(
                 column("Cluster", "string", ".spec.cluster.name"),
                 column("Ready", "string", ready + ".status"),
+                column("Work", "string", ".status.conditions[?(@.type==\"WorkHealthy\")].reason"),
                 column("Age", "date", ".metadata.creationTimestamp"),
                 column("Message", "string", ready + ".message")));
         return crd;

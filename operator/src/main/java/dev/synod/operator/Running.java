@@ -18,6 +18,7 @@ import dev.synod.operator.reconcile.AgentSurvey;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
 import dev.synod.operator.reconcile.Events;
+import dev.synod.operator.reconcile.TroubleSurvey;
 import dev.synod.operator.sources.Sources;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
@@ -76,6 +77,7 @@ final class Running {
     private final Operator operator;
     private final @Nullable OperatorLease lease;
     private final CoordinationClusterReconciler reconciler;
+    private final TroubleSurvey troubles;
     private final Bindings bindings;
     private final LeaderLabels labels;
     private final AgentSurvey survey;
@@ -115,8 +117,10 @@ final class Running {
         webhook = injection == null
                 ? null
                 : Webhook.start(scope, sources, injection, config.pulling(), config.pod(), clock);
-        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams,
-                new Events(client, clock, config.pod()), webhook != null, clock);
+        var ofTeams = new Events(client, clock, config.pod());
+        troubles = new TroubleSurvey(client, sources, members, ofTeams, clock);
+        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams, ofTeams, troubles,
+                webhook != null, clock);
         bindings.start();
         sources.start();
         labels = LeaderLabels.start(scope, config.pod(), this::leads);
@@ -164,6 +168,7 @@ final class Running {
         if (lease != null) {
             lease.start();
         }
+        troubles.start(this::leads, survey, bindings::troublesChanged);
         teams.start(() -> leads() && sources.problem().isEmpty());
         survey.start(this::leads);
         token.start();
@@ -270,6 +275,7 @@ final class Running {
     void stop() {
         LOG.info("the operator is stopping");
         isStopping = true;
+        troubles.close();
         teams.close();
         survey.close();
         token.close();

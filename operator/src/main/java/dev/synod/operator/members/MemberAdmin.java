@@ -24,6 +24,7 @@ import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -232,6 +233,24 @@ public final class MemberAdmin implements AutoCloseable {
             targets.stream().map(Target::names).filter(names -> !known.containsKey(names))
                     .forEach(channels::forget);
         }
+    }
+
+    /** The clusters that were observed, and not forgotten since. */
+    public Set<Names> observed() {
+        return Set.copyOf(known.keySet());
+    }
+
+    /** Asks the members of an observed cluster for the troubles of its teams. Silence causes no exception. */
+    public ReportedTroubles troubles(Names cluster) {
+        Target target = known.get(cluster);
+        if (target == null) {
+            return new ReportedTroubles(List.of(), false, false);
+        }
+        ReportedTroubles reported = ReportedTroubles.read(channels, target);
+        if (!known.containsKey(cluster)) { // it was deleted, and this may have opened connections again
+            channels.forget(cluster);
+        }
+        return reported;
     }
 
     /** Closes the connections to a deleted cluster. */

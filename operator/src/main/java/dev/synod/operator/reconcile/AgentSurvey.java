@@ -179,6 +179,12 @@ public final class AgentSurvey implements AutoCloseable {
                 .toList(), true);
     }
 
+    /** The pod with an agent that has this name; null if there is none. */
+    @Nullable
+    User user(Key pod) {
+        return watches.getFirst().get(pod);
+    }
+
     /** Agents carry only the name of their binding, so alerts need this to know that they hibernate. */
     private Stream<MultiGauge.Row<?>> rowOf(Key source) {
         StoredBinding binding = allowedBinding(source);

@@ -42,6 +42,8 @@ public final class Bindings implements AgentSecrets.Copies {
     private static final Logger LOG = LoggerFactory.getLogger(Bindings.class);
     /** However many pods start, they cost their binding only one check in this time. */
     private static final Duration CHECK_FOR_PODS = Duration.ofSeconds(30);
+    /** The same for jobs that fail and recover in turn. */
+    private static final Duration CHECK_FOR_TROUBLES = Duration.ofSeconds(30);
 
     private final Watched.Scope scope;
     private final KubernetesClient client;
@@ -49,6 +51,7 @@ public final class Bindings implements AgentSecrets.Copies {
     private final Turns turns;
     private final BindingPass.Tools tools;
     private final Events events;
+    private final TroubleSurvey troubles;
     private final InstantSource clock;
 
     /**
@@ -57,13 +60,14 @@ public final class Bindings implements AgentSecrets.Copies {
      * @param hasWebhook whether the label gives a pod its agent
      */
     public Bindings(Watched.Scope scope, Sources sources, AgentSecrets secrets, Turns turns, Events events,
-            boolean hasWebhook, InstantSource clock) {
+            TroubleSurvey troubles, boolean hasWebhook, InstantSource clock) {
         this.scope = scope;
         this.client = ApiClients.withoutRetries(scope.client());
         this.sources = sources;
         this.turns = turns;
         this.tools = new BindingPass.Tools(new BindingKeeper(client), secrets, sources, hasWebhook);
         this.events = events;
+        this.troubles = troubles;
         this.clock = clock;
     }
 
@@ -167,6 +171,11 @@ public final class Bindings implements AgentSecrets.Copies {
         }
     }
 
+    /** Notes that the troubles of the team of a binding have changed. */
+    public void troublesChanged(Key binding) {
+        turns.routine(new Turn(this, binding), CHECK_FOR_TROUBLES);
+    }
+
     private record Turn(Bindings all, Key key) implements Task {
         @Override
         public String namespace() {
@@ -198,7 +207,8 @@ public final class Bindings implements AgentSecrets.Copies {
         BindingPass.Result result = scope.covers(stored.cluster().namespace())
                 ? pass.run(cluster(ClusterOffer.key(stored.cluster())))
                 : pass.unwatched();
-        CoordinationBindingStatus status = result.status();
+        CoordinationBindingStatus status =
+                result.status() == null ? null : troubles.addTo(result.status(), binding, stored.cluster());
         CoordinationBindingStatus before = binding.getStatus();
         if (status != null && !status.equals(before)) {
             binding.setStatus(status);

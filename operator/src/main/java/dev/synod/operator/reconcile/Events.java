@@ -78,6 +78,11 @@ public final class Events {
         }
     }
 
+    /** Reports one of several problems that may have the same reason. Its text must not vary. */
+    void warningWithFixedText(HasMetadata object, String reason, String action, String note) {
+        send(object, "Warning", reason, action, note);
+    }
+
     private void send(HasMetadata object, String type, String reason, String action, String note) {
         String text = shortened(
                 object instanceof CoordinationCluster cluster ? PodNames.in(note, Names.of(cluster)) : note);

@@ -89,6 +89,15 @@ final class MemberAdminTest {
     }
 
     @Test
+    void theTroublesOfAnObservedClusterComeFromAllMembersAndItsLeader() {
+        confirmed(shared);
+
+        await().atMost(RealMembers.PATIENCE)
+                .untilAsserted(() -> assertThat(shared.admin.troubles(shared.target().names()))
+                        .isEqualTo(new ReportedTroubles(List.of(), true, true)));
+    }
+
+    @Test
     void membersBeginWhenTheyAreFormattedAndActivated() throws Exception {
         try (RealMembers members = new RealMembers(folder)) {
             members.startVoters(3);
