@@ -5,6 +5,7 @@ import dev.synod.operator.api.ApiClients;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.api.WriteGate;
+import dev.synod.operator.health.MetricsToken;
 import dev.synod.operator.health.OperatorLease;
 import dev.synod.operator.health.PassThreads;
 import dev.synod.operator.health.ProbeServer;
@@ -17,6 +18,7 @@ import dev.synod.operator.reconcile.AgentSurvey;
 import dev.synod.operator.reconcile.Bindings;
 import dev.synod.operator.reconcile.CoordinationClusterReconciler;
 import dev.synod.operator.reconcile.Events;
+import dev.synod.operator.reconcile.TroubleSurvey;
 import dev.synod.operator.sources.Sources;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
@@ -75,11 +77,13 @@ final class Running {
     private final Operator operator;
     private final @Nullable OperatorLease lease;
     private final CoordinationClusterReconciler reconciler;
+    private final TroubleSurvey troubles;
     private final Bindings bindings;
     private final LeaderLabels labels;
     private final AgentSurvey survey;
     private final @Nullable Webhook webhook;
     private final Readiness readiness;
+    private final MetricsToken token;
     private final ProbeServer probes;
     /** The framework cannot be asked for this, because it does not respond until the start has ended. */
     private volatile boolean isStarted;
@@ -113,8 +117,10 @@ final class Running {
         webhook = injection == null
                 ? null
                 : Webhook.start(scope, sources, injection, config.pulling(), config.pod(), clock);
-        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams,
-                new Events(client, clock, config.pod()), webhook != null, clock);
+        var ofTeams = new Events(client, clock, config.pod());
+        troubles = new TroubleSurvey(client, sources, members, ofTeams, clock);
+        bindings = new Bindings(scope, sources, reconciler.agentSecrets(), teams, ofTeams, troubles,
+                webhook != null, clock);
         bindings.start();
         sources.start();
         labels = LeaderLabels.start(scope, config.pod(), this::leads);
@@ -122,9 +128,16 @@ final class Running {
         readiness = webhook == null
                 ? new Readiness(labels::problem, () -> "", () -> true)
                 : new Readiness(labels::problem, sources::problem, webhook::readsWork);
-        probes = ProbeServer.start(config.listen(), this::notLive, this::notReady,
-                new ClusterMetrics(registry, reconciler::statuses, this::leads,
-                        webhook == null ? Map::of : webhook.refused()::durations, clock)::scrape);
+        var metrics = new ClusterMetrics(registry, reconciler::statuses, this::leads,
+                webhook == null ? Map::of : webhook.refused()::durations, clock);
+        token = new MetricsToken(client, config.namespace(), config.metricsSecret(), this::leads);
+        probes = ProbeServer.start(config.listen(), this::notLive, this::notReady, metrics::scrape,
+                token::accepts, out -> {
+                    out.write(metrics.scrapeNames());
+                    if (leads()) { // otherwise the series of members would appear twice
+                        members.writeMetrics(out);
+                    }
+                });
     }
 
     /**
@@ -155,8 +168,10 @@ final class Running {
         if (lease != null) {
             lease.start();
         }
+        troubles.start(this::leads, survey, bindings::troublesChanged);
         teams.start(() -> leads() && sources.problem().isEmpty());
         survey.start(this::leads);
+        token.start();
     }
 
     private boolean leads() {
@@ -260,8 +275,10 @@ final class Running {
     void stop() {
         LOG.info("the operator is stopping");
         isStopping = true;
+        troubles.close();
         teams.close();
         survey.close();
+        token.close();
         operator.stop();
         labels.close();
         if (lease != null) {

@@ -19,13 +19,19 @@ import dev.synod.operator.tls.KeyMaterial;
 import dev.synod.operator.tls.MemberCertificates.Applicant;
 import dev.synod.operator.tls.Subject;
 import io.grpc.ClientInterceptor;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +46,9 @@ public final class MemberAdmin implements AutoCloseable {
 
     private final List<ClientInterceptor> interceptors;
     private final Channels channels;
+    /** How each cluster was last reached. */
+    private final Map<Names, Target> known = new ConcurrentHashMap<>();
+    private final Semaphore metricReads = new Semaphore(MemberMetrics.READS_MAX, true);
 
     /**
      * What the operator needs to reach the members of one cluster.
@@ -107,6 +116,7 @@ public final class MemberAdmin implements AutoCloseable {
      * because of a missing response.
      */
     public ObservedMembers look(Target target) {
+        known.put(target.names(), target);
         channels.keepOnly(target);
         return new MemberReader(channels, target).observation();
     }
@@ -210,8 +220,42 @@ public final class MemberAdmin implements AutoCloseable {
                 .atLeader(stub -> stub.raiseLevel(request));
     }
 
+    /**
+     * Writes the metrics with names of all observed clusters, in Prometheus' text format. It takes a few
+     * seconds at most, unless {@code out} blocks. Members that do not respond are left out.
+     */
+    public void writeMetrics(Writer out) throws IOException {
+        List<Target> targets = List.copyOf(known.values());
+        try {
+            new MemberMetrics(channels, metricReads, out).write(targets);
+        } finally {
+            // This may have opened connections to a cluster that was deleted meanwhile.
+            targets.stream().map(Target::names).filter(names -> !known.containsKey(names))
+                    .forEach(channels::forget);
+        }
+    }
+
+    /** The clusters that were observed, and not forgotten since. */
+    public Set<Names> observed() {
+        return Set.copyOf(known.keySet());
+    }
+
+    /** Asks the members of an observed cluster for the troubles of its teams. Silence causes no exception. */
+    public ReportedTroubles troubles(Names cluster) {
+        Target target = known.get(cluster);
+        if (target == null) {
+            return new ReportedTroubles(List.of(), false, false);
+        }
+        ReportedTroubles reported = ReportedTroubles.read(channels, target);
+        if (!known.containsKey(cluster)) { // it was deleted, and this may have opened connections again
+            channels.forget(cluster);
+        }
+        return reported;
+    }
+
     /** Closes the connections to a deleted cluster. */
     public void forget(Names names) {
+        known.remove(names);
         channels.forget(names);
     }
 

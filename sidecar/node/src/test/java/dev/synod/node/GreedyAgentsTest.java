@@ -21,7 +21,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,10 +104,8 @@ final class GreedyAgentsTest {
             }
         }
 
-        try (HttpClient http = HttpClient.newHttpClient()) {
-            await().atMost(Cluster.PATIENCE)
-                    .untilAsserted(() -> assertThat(MetricsDocumentTest.scrape(http, member.node))
-                            .containsPattern("synod_calls_refused_total.*RESOURCE_EXHAUSTED"));
-        }
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(MetricsDocumentTest.scrapeNames(member.node))
+                        .containsPattern("synod_calls_refused_total.*RESOURCE_EXHAUSTED"));
     }
 }

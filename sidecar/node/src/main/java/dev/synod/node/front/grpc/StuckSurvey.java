@@ -7,6 +7,7 @@ import dev.synod.node.loop.MemberHost;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
+import dev.synod.state.Label;
 import dev.synod.state.StateMachine;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.util.ArrayDeque;
@@ -29,6 +30,7 @@ final class StuckSurvey {
     private static final int REMOVALS_MAX = 16;
 
     private final MemberHost host;
+    private final TeamLabel teams;
     /** The commands that are under way. */
     private int removals;
 
@@ -37,7 +39,12 @@ final class StuckSurvey {
         /** The series of the current namespace, by their stored names. */
         private final Map<String, Map<Labels, Integer>> counts = new TreeMap<>();
         private final NamedSeries named = new NamedSeries();
+        private final TroubleFindings findings;
         private double unnamed;
+
+        Pass(TroubleFindings findings) {
+            this.findings = findings;
+        }
 
         @Override
         public boolean readSlice(StateMachine state) {
@@ -52,6 +59,7 @@ final class StuckSurvey {
                         outdated.add(value);
                     } else {
                         count(work);
+                        findings.stuck(work);
                     }
                 }
                 remove(outdated);
@@ -71,8 +79,10 @@ final class StuckSurvey {
             Labels labels =
                     Labels.of("kind", kind, "work_namespace", work.getNamespace(), "work_name",
                             work.getName());
-            counts.computeIfAbsent(new Namespace(work.getNamespace()).stored(work.getName()),
-                    _ -> new HashMap<>()).merge(labels, 1, Integer::sum);
+            String stored = new Namespace(work.getNamespace()).stored(work.getName());
+            Labels team = teams.of(stored,
+                    () -> work.getClaimant().getLabelsOrDefault(Label.KUBERNETES_NAMESPACE, ""));
+            counts.computeIfAbsent(stored, _ -> new HashMap<>()).merge(labels.merge(team), 1, Integer::sum);
         }
 
         private void endNamespace() {
@@ -92,12 +102,13 @@ final class StuckSurvey {
         }
     }
 
-    StuckSurvey(MemberHost host) {
+    StuckSurvey(MemberHost host, TeamLabel teams) {
         this.host = host;
+        this.teams = teams;
     }
 
-    Survey.Pass begin(StateMachine state) {
-        var pass = new Pass();
+    Survey.Pass begin(StateMachine state, TroubleFindings findings) {
+        var pass = new Pass(findings);
         new StuckRecords(state).namespaces("").forEach(it -> pass.unread.add(StuckRecords.keys(it)));
         return pass;
     }
