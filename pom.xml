@@ -131,7 +131,7 @@
         <version.quarkus>3.33.2</version.quarkus>
         <version.micronaut>4.10.8</version.micronaut>
 
-        <!-- The systems and tools of the benchmark. The version of etcd is in bench/etcd/go.mod. -->
+        <!-- The systems and tools of the benchmark. The version of etcd is in bench/{etcd,load}/go.mod. -->
         <version.zookeeper>3.9.5</version.zookeeper>
         <version.curator>5.9.0</version.curator>
         <version.hdrhistogram>2.2.2</version.hdrhistogram>

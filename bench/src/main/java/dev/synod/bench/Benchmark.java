@@ -4,12 +4,14 @@ import dev.synod.bench.cluster.Cluster;
 import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.launcher.SlowDisk;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -34,6 +36,7 @@ final class Benchmark {
 
     private final Systems systems;
     private final Options options;
+    private final Path goProgram;
     private final List<Cluster> clusters;
     /** The clusters that have started, and have not failed in a fault. */
     private final List<Cluster> running = new ArrayList<>();
@@ -45,15 +48,24 @@ final class Benchmark {
     private final List<String> failures = new ArrayList<>();
     private int passed;
 
-    Benchmark(Systems systems, Options options, boolean terminal) throws Exception {
+    /** @param goProgram the program of {@code bench/load}; only used if etcd is measured */
+    Benchmark(Systems systems, Options options, Path goProgram, boolean terminal) throws Exception {
         this.systems = systems;
         this.options = options;
+        this.goProgram = goProgram;
         this.clusters = systems.create("loads", 0, false);
         this.scenarios = options.scenarios();
         this.time = Duration.ofSeconds(options.seconds());
         this.longTime = Duration.ofSeconds(options.longSeconds());
         progress = new Progress(terminal, clusters.stream().flatMapToDouble(cluster -> scenarios.stream()
-                .mapToDouble(scenario -> rounds(scenario, cluster) * seconds(scenario))).sum());
+                .mapToDouble(scenario -> rounds(scenario, cluster) * seconds(scenario)
+                        * (fromGo(cluster, scenario).isPresent() ? 2 : 1)))
+                .sum());
+    }
+
+    /** The second client for a scenario. Without etcd, the benchmark does not need Go. */
+    private Optional<GoLoad> fromGo(Cluster cluster, Scenario scenario) {
+        return GoLoad.of(goProgram, cluster, scenario).filter(_ -> options.systems().contains("etcd"));
     }
 
     /** How often a scenario is measured on a cluster. */
@@ -109,7 +121,11 @@ final class Benchmark {
     /** The versions of the systems by name. */
     Map<String, String> versions() {
         Map<String, String> versions = new LinkedHashMap<>();
-        clusters.forEach(cluster -> versions.put(cluster.name(), cluster.version()));
+        for (Cluster cluster : clusters) {
+            versions.put(cluster.name(), cluster.version());
+            scenarios.forEach(scenario -> fromGo(cluster, scenario)
+                    .ifPresent(go -> versions.put(go.column(), cluster.version())));
+        }
         return versions;
     }
 
@@ -266,8 +282,14 @@ final class Benchmark {
                             new Figures()));
             return;
         }
-        measure(scenario, cluster, "round " + (round + 1) + " of " + options.rounds() + " of loads",
+        String stage = "round " + (round + 1) + " of " + options.rounds() + " of loads";
+        measure(scenario, cluster, stage,
                 () -> new LoadRun(load, clients).measure(cluster, timeOf(load), scenario, figures));
+        Optional<GoLoad> go = fromGo(cluster, scenario);
+        if (go.isPresent()) {
+            measure(scenario, cluster, stage + " from Go",
+                    () -> go.get().measure(timeOf(load), scenario, figures));
+        }
     }
 
     private List<Cluster> inTurn(int round) {

@@ -30,15 +30,19 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns this number of clients, spread over the members. A single client is connected to a follower.
-     */
-    List<Client> take(int count) throws Exception {
+    /** Returns the member of each of this number of clients. A single client is connected to a follower. */
+    static List<Integer> membersOf(Cluster cluster, int count) {
         int first = IntStream.range(0, cluster.members()).filter(member -> !cluster.leads(member)).findFirst()
                 .orElse(0);
+        return IntStream.range(0, count).mapToObj(i -> (first + i) % cluster.members()).toList();
+    }
+
+    /** Returns this number of clients, spread over the members. */
+    List<Client> take(int count) throws Exception {
+        List<Integer> members = membersOf(cluster, count);
         List<Client> taken = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            int member = (first + i) % cluster.members();
+            int member = members.get(i);
             List<Client> there = byMember.get(member);
             if (there.size() <= i / cluster.members()) {
                 there.add(switch (protocol) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 /** The parts of a documentation page that contain results. */
 enum Document {
     SUMMARY("<!-- summary: bench/run --write-docs -->\n"),
+    OUTAGES("<!-- summary: bench/run --scenario killed,stopped --write-docs -->\n"),
     CLOUD("<!-- summary: bench/run --cloud --write-docs -->\n"),
     COLD("<!-- summary: bench/run --cold --write-docs -->\n"),
     LEASE("<!-- summary: bench/run --lease --write-docs -->\n"),

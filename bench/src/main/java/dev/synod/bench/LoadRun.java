@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.DoubleSupplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class LoadRun {
     static final byte[] VALUE = new byte[256];
     /** The time before the measurement, in which idle members become active. */
-    private static final long LEAD_IN_MILLIS = 200;
-    private static final int DIGITS = 3;
+    static final long LEAD_IN_MILLIS = 200;
+    static final int DIGITS = 3;
     /** Clients renew their sessions every 2 to 4 s. */
     private static final Duration IDLE_LEAST = Duration.ofSeconds(9);
     /** The maximum number of parallel operations at a fixed rate. Later ones start late, which counts. */
@@ -47,10 +46,11 @@ final class LoadRun {
      */
     static void measureIdle(Cluster cluster, Duration time, Scenario scenario, Figures figures)
             throws Exception {
-        DoubleSupplier seconds = () -> System.nanoTime() / 1e9;
-        Usage before = Usage.before(cluster, seconds);
+        Usage.Operations seconds = () -> System.nanoTime() / 1e9;
+        Usage before = Usage.before(cluster, ProcessHandle.current(), seconds);
         Thread.sleep(time.compareTo(IDLE_LEAST) < 0 ? IDLE_LEAST : time);
-        Usage.after(cluster, seconds).addSince(before, scenario, cluster, figures);
+        Usage.after(cluster, ProcessHandle.current(), seconds)
+                .addSince(before, scenario, cluster, cluster.name(), figures);
         figures.add(scenario, Quantity.MEMORY, cluster.name(), residentMib(cluster));
     }
 
@@ -67,9 +67,9 @@ final class LoadRun {
         try {
             Thread.sleep(LEAD_IN_MILLIS);
             latencies.reset();
-            before = Usage.before(cluster, done::sum);
+            before = Usage.before(cluster, ProcessHandle.current(), done::sum);
             Thread.sleep(time);
-            after = Usage.after(cluster, done::sum);
+            after = Usage.after(cluster, ProcessHandle.current(), done::sum);
         } finally {
             over = true;
             CompletableFuture.allOf(loops.toArray(CompletableFuture<?>[]::new)).join();
@@ -81,11 +81,17 @@ final class LoadRun {
             throw new IllegalStateException(wrong == null ? "no operation ended" : "an operation failed",
                     wrong);
         }
-        after.addSince(before, scenario, cluster, figures);
-        figures.add(scenario, Quantity.MEMORY, cluster.name(), residentMib(cluster));
-        figures.add(scenario, Quantity.P50, cluster.name(), seen.getValueAtPercentile(50) / 1e6);
-        figures.add(scenario, Quantity.P99, cluster.name(), seen.getValueAtPercentile(99) / 1e6);
-        figures.add(scenario, Quantity.P999, cluster.name(), seen.getValueAtPercentile(99.9) / 1e6);
+        after.addSince(before, scenario, cluster, cluster.name(), figures);
+        addLatenciesAndMemory(seen, cluster, cluster.name(), scenario, figures);
+    }
+
+    /** Adds the percentiles of these nanoseconds, and the memory of the members, to a column. */
+    static void addLatenciesAndMemory(Histogram seen, Cluster cluster, String column, Scenario scenario,
+            Figures figures) throws Exception {
+        figures.add(scenario, Quantity.MEMORY, column, residentMib(cluster));
+        figures.add(scenario, Quantity.P50, column, seen.getValueAtPercentile(50) / 1e6);
+        figures.add(scenario, Quantity.P99, column, seen.getValueAtPercentile(99) / 1e6);
+        figures.add(scenario, Quantity.P999, column, seen.getValueAtPercentile(99.9) / 1e6);
     }
 
     /** The median value of the members. */

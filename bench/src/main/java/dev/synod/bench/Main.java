@@ -11,15 +11,15 @@ import java.util.List;
 /** Runs the benchmark and prints the report. {@code bench/run} builds the programs and starts this. */
 public final class Main {
     private static final int USAGE = 64;
-    private static final int OWN_ARGUMENTS = 4;
+    private static final int OWN_ARGUMENTS = 5;
 
     private Main() {}
 
     /**
      * Runs the benchmark.
      *
-     * @param arguments an empty working folder, a folder distribution of Synod, the programs etcd and
-     *     slowdisk, and the options of the user. {@code --check} in place of the first four only checks the
+     * @param arguments an empty working folder, a folder distribution of Synod, the programs etcd, slowdisk
+     *     and load, and the options of the user. {@code --check} in place of the first five only checks the
      *     options
      */
     public static void main(String[] arguments) {
@@ -60,7 +60,7 @@ public final class Main {
         if (!options.slowScenarios().isEmpty()) {
             return new SlowBenchmark(systems, options, terminal).run(machine);
         }
-        Benchmark benchmark = new Benchmark(systems, options, terminal);
+        Benchmark benchmark = new Benchmark(systems, options, Path.of(arguments[4]), terminal);
         benchmark.run();
         Report report = new Report(machine, benchmark.versions(), options, benchmark.figures());
         System.out.print(Text.plain(report.tables(), report.conditions()));
@@ -90,7 +90,12 @@ public final class Main {
             page = Files.copy(page, copy, StandardCopyOption.REPLACE_EXISTING);
         }
         Document part = Options.areCold(options.scenarios()) ? Document.COLD : Document.SUMMARY;
-        part.replace(page, Text.markdown(report.summary(), report.conditions()));
+        if (!report.summary().isEmpty()) {
+            part.replace(page, Text.markdown(report.summary(), report.conditions()));
+        }
+        if (!report.outages().isEmpty()) {
+            Document.OUTAGES.replace(page, Text.markdown(report.outages(), report.conditions()));
+        }
         return !report.disturbed();
     }
 }

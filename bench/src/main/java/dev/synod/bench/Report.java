@@ -19,6 +19,10 @@ import java.util.stream.Stream;
 record Report(Machine machine, Map<String, String> systems, Options options, Figures figures) {
     /** The measured build of Synod. */
     static final String SYNOD = "Synod";
+    /** The same cluster, called with the Go client of Synod. */
+    static final String SYNOD_FROM_GO = "Synod from Go";
+    /** The cluster of etcd, called with its own client for Go. */
+    static final String ETCD_FROM_GO = "etcd from Go";
     /** The other build of Synod, for comparison. */
     static final String OTHER_BUILD = "other build";
     /** The same build, with access rules. */
@@ -89,6 +93,9 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         all.add(new Section("Processor time of the members for each operation", false,
                 Scenario.loads().stream().filter(load -> load.headline != Quantity.MEMBERS_TIME)
                         .map(load -> new Row(load, Quantity.MEMBERS_TIME)).toList()));
+        all.add(new Section("Processor time of the clients for each operation", false,
+                Scenario.loads().stream().filter(load -> load.headline == Quantity.RATE)
+                        .map(load -> new Row(load, Quantity.CLIENTS_TIME)).toList()));
         all.add(new Section("Garbage and snapshots of one member", false,
                 rows(Stream
                         .concat(Stream.of(Scenario.WRITE_256, Scenario.WRITES_AT_200, Scenario.LOCKS_AT_200),
@@ -144,13 +151,25 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     List<Table> summary() {
         List<Row> rows = new ArrayList<>(rows(Scenario.atFixedRate(), Quantity.P50,
                 Quantity.P99, Quantity.MEMBERS_TIME));
-        Stream.of(Scenario.LOCK_1, Scenario.WRITE_256, Scenario.LOCKS_64, Scenario.READ_256,
-                Scenario.WATCH_1000,
-                Scenario.KILLED, Scenario.STOPPED).forEach(scenario -> rows.add(new Row(scenario)));
+        Stream.of(Scenario.LOCK_1, Scenario.LOCKS_64, Scenario.WATCH_1000).map(Row::new).forEach(rows::add);
+        for (Scenario scenario : List.of(Scenario.WRITE_256, Scenario.READ_256)) {
+            rows.add(new Row(scenario));
+            rows.add(new Row("the same: processor time of the members", scenario, Quantity.MEMBERS_TIME));
+            rows.add(new Row("the same: processor time of the clients", scenario, Quantity.CLIENTS_TIME));
+        }
         rows.add(LOADED_MEMORY);
-        Section summary =
-                measured(Options.areCold(options.scenarios()) ? cold() : new Section("Summary", false, rows));
-        return tables(summary.rows().isEmpty() ? List.of() : List.of(summary),
+        return forDocs(Options.areCold(options.scenarios()) ? cold() : new Section("Summary", false, rows));
+    }
+
+    /** The same for the failures of the leader. */
+    List<Table> outages() {
+        return forDocs(new Section("When the leading member fails", false,
+                List.of(new Row(Scenario.KILLED), new Row(Scenario.STOPPED))));
+    }
+
+    private List<Table> forDocs(Section section) {
+        Section known = measured(section);
+        return tables(known.rows().isEmpty() ? List.of() : List.of(known),
                 ratio -> Ratio.text(ratio.median()));
     }
 
@@ -163,6 +182,9 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
             if (compared && !peers().isEmpty()) {
                 header.add("against the better peer");
             }
+            if (hasGo()) {
+                header.add("from Go, against etcd from Go");
+            }
             if (compared) {
                 comparedVariants().forEach(name -> header.add("against the " + name));
             }
@@ -172,9 +194,15 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
         return tables;
     }
 
+    private boolean hasGo() {
+        return systems.containsKey(SYNOD_FROM_GO) && systems.containsKey(ETCD_FROM_GO);
+    }
+
+    /** Each client of a peer counts as a peer, so that Synod is compared with the faster one. */
     private List<String> peers() {
-        return systems.keySet().stream().filter(name -> !name.equals(SYNOD) && !variants().contains(name))
-                .toList();
+        return systems.keySet().stream()
+                .filter(name -> !name.equals(SYNOD) && !name.equals(SYNOD_FROM_GO))
+                .filter(name -> !variants().contains(name)).toList();
     }
 
     /** The measured variants of Synod. */
@@ -194,9 +222,12 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 figures.median(row.scenario(), row.quantity(), name), row.quantity())));
         if (systems.containsKey(SYNOD)) {
             if (!peers().isEmpty()) {
-                cells.add(betterPeer(row).map(peer -> ratio(row, peer)).map(text).orElse("–"));
+                cells.add(betterPeer(row).map(peer -> ratio(row, SYNOD, peer)).map(text).orElse("–"));
             }
-            comparedVariants().forEach(name -> cells.add(text.apply(ratio(row, name))));
+            if (hasGo()) {
+                cells.add(text.apply(ratio(row, SYNOD_FROM_GO, ETCD_FROM_GO)));
+            }
+            comparedVariants().forEach(name -> cells.add(text.apply(ratio(row, SYNOD, name))));
         }
         return cells;
     }
@@ -210,11 +241,11 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
                 .min(row.quantity().moreIsBetter ? byMedian.reversed() : byMedian);
     }
 
-    private Ratio ratio(Row row, String other) {
+    private Ratio ratio(Row row, String ours, String other) {
         if (row.quantity() == Quantity.SYNCS) {
             return Ratio.NONE; // syncs are counted to show that all writes are durable; fewer are not better
         }
-        return Ratio.of(figures.of(row.scenario(), row.quantity(), SYNOD),
+        return Ratio.of(figures.of(row.scenario(), row.quantity(), ours),
                 figures.of(row.scenario(), row.quantity(), other), row.quantity().moreIsBetter);
     }
 
@@ -256,7 +287,8 @@ record Report(Machine machine, Map<String, String> systems, Options options, Fig
     /** Describes the run and the machine. */
     List<String> conditions() {
         List<String> sentences = new ArrayList<>();
-        sentences.add(measured(systems.entrySet().stream()));
+        sentences.add(measured(systems.entrySet().stream()
+                .filter(system -> !List.of(SYNOD_FROM_GO, ETCD_FROM_GO).contains(system.getKey()))));
         sentences.add("%d %s of each and all clients on one machine: %s."
                 .formatted(options.members(), options.members() == 1 ? "member" : "members", machine));
         sentences.add("Members use " + (options.tls() ? "" : "no ") + "TLS between each other.");

@@ -6,22 +6,26 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.DoubleSupplier;
 
 /** The resources that one cluster and its clients have used so far, and the number of operations. */
 record Usage(
         long nanos, double operations, Duration members, Duration clients, Duration machine,
         Map<Counter, Double> counters, long diskBytes, long wireBytes) {
-    /** The usage at the beginning of a measurement. */
-    static Usage before(Cluster cluster, DoubleSupplier operations) throws IOException {
+    /** Counts the operations so far. */
+    interface Operations {
+        double count() throws IOException;
+    }
+
+    /** The usage at the beginning of a measurement, whose clients are in the process {@code clients}. */
+    static Usage before(Cluster cluster, ProcessHandle clients, Operations operations) throws IOException {
         // First, because members use processor time to answer this.
         Map<Counter, Double> counters = counters(cluster);
-        return of(cluster, operations.getAsDouble()).with(counters);
+        return of(cluster, clients, operations.count()).with(counters);
     }
 
     /** The usage at the end of a measurement. */
-    static Usage after(Cluster cluster, DoubleSupplier operations) throws IOException {
-        Usage usage = of(cluster, operations.getAsDouble());
+    static Usage after(Cluster cluster, ProcessHandle clients, Operations operations) throws IOException {
+        Usage usage = of(cluster, clients, operations.count());
         return usage.with(counters(cluster));
     }
 
@@ -38,21 +42,19 @@ record Usage(
         return sums;
     }
 
-    private static Usage of(Cluster cluster, double operations) throws IOException {
+    private static Usage of(Cluster cluster, ProcessHandle clients, double operations) throws IOException {
         Duration members = Duration.ZERO;
         long diskBytes = 0;
         for (int i = 0; i < cluster.members(); i++) {
             members = members.plus(Kernel.processorTime(cluster.process(i)));
             diskBytes += Kernel.diskBytes(cluster.process(i));
         }
-        return new Usage(System.nanoTime(), operations, members,
-                Kernel.processorTime(ProcessHandle.current()),
+        return new Usage(System.nanoTime(), operations, members, Kernel.processorTime(clients),
                 Kernel.busy(), Map.of(), diskBytes, Kernel.wireBytes());
     }
 
-    /** Adds the difference from an earlier measurement. */
-    void addSince(Usage before, Scenario scenario, Cluster cluster, Figures figures) {
-        String system = cluster.name();
+    /** Adds the difference from an earlier measurement to the column {@code system}. */
+    void addSince(Usage before, Scenario scenario, Cluster cluster, String system, Figures figures) {
         double count = operations - before.operations;
         double ours = micros(members, before.members) + micros(clients, before.clients);
         double elapsed = (nanos - before.nanos) / 1e3 * Runtime.getRuntime().availableProcessors();

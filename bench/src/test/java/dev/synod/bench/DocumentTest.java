@@ -30,10 +30,12 @@ final class DocumentTest {
     void theDocumentationHasAPlaceForEachPart(@TempDir Path folder) throws IOException {
         Path copy = Files.copy(PAGE, folder.resolve("page.md"));
         Document.SUMMARY.replace(copy, "ten\n");
+        Document.OUTAGES.replace(copy, "one\n");
         Document.LEASE.replace(copy, "two\n");
         Document.GROUPS.replace(copy, "five\n");
         Document.SLOW.replace(copy, "six\n");
         assertThat(Files.readString(copy)).contains(Document.SUMMARY.firstLine + "ten\n" + Document.END,
+                Document.OUTAGES.firstLine + "one\n" + Document.END,
                 Document.LEASE.firstLine + "two\n" + Document.END,
                 Document.GROUPS.firstLine + "five\n" + Document.END,
                 Document.SLOW.firstLine + "six\n" + Document.END);

@@ -45,6 +45,24 @@ final class ReportTest {
     }
 
     @Test
+    void aPeerCountsWithItsFasterClientAndTheGoClientsAreComparedWithEachOther() {
+        systems.put(Report.SYNOD_FROM_GO, "1.0");
+        systems.put(Report.ETCD_FROM_GO, "1.0");
+        figures.add(Scenario.WRITE_1, Quantity.P50, Report.SYNOD_FROM_GO, 0.25);
+        figures.add(Scenario.WRITE_1, Quantity.P50, Report.ETCD_FROM_GO, 0.75);
+        Report.Table table = report().tables().getFirst();
+        assertThat(table.header()).endsWith("against the better peer", "from Go, against etcd from Go");
+        assertThat(table.rows().getFirst()).endsWith("0.50×", "3.00×");
+    }
+
+    @Test
+    void outagesHaveTheirOwnPlaceInTheDocumentation() {
+        assertThat(report().summary()).isEmpty();
+        assertThat(report().outages().getFirst().rows()).extracting(List::getFirst)
+                .containsExactly("leader killed, time without a write, ms");
+    }
+
+    @Test
     void loadsWithTheClientOfZooKeeperHaveTheirOwnTable() {
         figures.add(Scenario.ZOOKEEPER_WRITE_1, Quantity.P50, Report.SYNOD, 2);
         figures.add(Scenario.ZOOKEEPER_WRITE_1, Quantity.P50, "ZooKeeper", 3);

@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Uses the gRPC API of etcd without a client library, because this has the lowest cost. The few small
- * messages are built from their field numbers.
+ * Uses the gRPC API of etcd without a client library. The few small messages are built from their field
+ * numbers. {@code bench/load} has the client of etcd for Go.
  */
 final class EtcdClient implements Client {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> PUT =

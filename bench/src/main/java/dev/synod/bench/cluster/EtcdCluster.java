@@ -72,8 +72,13 @@ public final class EtcdCluster extends ProcessCluster {
         return "%s://%s:%s".formatted(credentials instanceof Certificate ? "https" : "http", host, port);
     }
 
+    /** The address of a member for clients. */
+    public String endpoint(int member) {
+        return network.dialled + ":" + (CLIENT_PORT + member);
+    }
+
     private ManagedChannel channel(int member) {
-        return Grpc.newChannelBuilderForAddress(network.dialled, CLIENT_PORT + member, security).build();
+        return Grpc.newChannelBuilder(endpoint(member), security).build();
     }
 
     private static String versionOf(Path program) throws IOException {
