@@ -155,8 +155,9 @@ public record TroubleReport(Truth isHealthy, List<TeamTrouble> troubles, boolean
      */
     public static CoordinationBindingStatus addTo(CoordinationBindingStatus status,
             @Nullable TroubleReport report, @Nullable CoordinationBindingStatus before, Instant now) {
-        Optional<Condition> earlier = Stream.ofNullable(before).flatMap(it -> it.conditions().stream())
-                .filter(TroubleReport::isOwn).findFirst();
+        Optional<Condition> earlier = before == null
+                ? Optional.empty()
+                : before.conditions().stream().filter(TroubleReport::isOwn).findFirst();
         List<Condition> conditions =
                 new ArrayList<>(status.conditions().stream().filter(it -> !isOwn(it)).toList());
         List<TeamTrouble> troubles = List.of();

@@ -177,7 +177,8 @@ public final class Node implements Running {
                 links.review();
                 ports.review(security.reviewAgents().or(end -> links.refuses(NamedMember.of(end))));
                 forApplications.access().admit(security.teams());
-                if (host.coordinator().member() instanceof Member member) {
+                Member member = host.coordinator().member();
+                if (member != null) {
                     member.separateTeams(security.teams().separate().size());
                 }
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);

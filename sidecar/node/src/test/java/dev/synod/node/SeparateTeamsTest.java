@@ -1,6 +1,7 @@
 package dev.synod.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.apache.zookeeper.CreateMode.EPHEMERAL;
 import static org.apache.zookeeper.CreateMode.PERSISTENT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -226,9 +227,8 @@ final class SeparateTeamsTest {
     @SuppressWarnings("unchecked") // the request is parsed by the method itself
     private static Status aim(Team team, MethodDescriptor<?, ?> any, long session) throws Exception {
         var method = (MethodDescriptor<Object, Object>) any;
-        Descriptors.Descriptor type =
-                ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor()
-                        .getInputType();
+        var schema = (ProtoMethodDescriptorSupplier) requireNonNull(method.getSchemaDescriptor());
+        Descriptors.Descriptor type = schema.getMethodDescriptor().getInputType();
         Message.Builder request = DynamicMessage.newBuilder(type);
         Map.<String, Object>of("namespace", "billing", "name", "secret", "key", "secret",
                 "session_id", session)

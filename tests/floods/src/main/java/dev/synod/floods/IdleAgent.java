@@ -123,7 +123,7 @@ final class IdleAgent {
                     message.getHeartbeatReply().getGuaranteedFor());
             case STATE_CHANGE -> guaranteed(message.getStateChange().getState(),
                     message.getStateChange().getGuaranteedFor());
-            case CLAIM_LOST, DRAINING, MESSAGE_NOT_SET -> {}
+            case CLAIM_LOST, REVOKED, DRAINING, MESSAGE_NOT_SET -> {}
         }
     }
 
