@@ -259,7 +259,7 @@ final class Leadership {
 
     /** Appends one entry that is not a command. */
     void proposePayload(Payload payload) {
-        Effects.Refusal refusal = refusal();
+        Effects.Refusal refusal = payload instanceof Payload.Agreement ? refusalOf(payload) : refusal();
         if (refusal == null && core.log.last() - core.decided >= core.options.windowEntries()) {
             refusal = Effects.Refusal.BUSY;
         }
@@ -280,6 +280,14 @@ final class Leadership {
             }
         }
         appended();
+    }
+
+    /** An agreement may use the reserve of a full disk, because commands that free space can wait for it. */
+    private Effects.@Nullable Refusal refusalOf(Payload agreement) {
+        Effects.Refusal refusal = refusalOfTransfer();
+        return refusal != null || core.space.holds(List.of(new Entry(core.log.last() + 1, ballot, agreement)))
+                ? refusal
+                : Effects.Refusal.DISK_FULL;
     }
 
     private void onlyStopSign() {
