@@ -2,7 +2,6 @@ package dev.synod.member;
 
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
-import dev.synod.state.Level;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -45,7 +44,7 @@ final class Digests {
     }
 
     void onDigest(UUID from, PeerMessage.Digest message) {
-        if (message.form() <= Level.KNOWN && context.replica.configuration().isVoter(from)) {
+        if (message.form() <= context.options.levelMax() && context.replica.configuration().isVoter(from)) {
             note(from, message.index(), message.digest());
         }
     }

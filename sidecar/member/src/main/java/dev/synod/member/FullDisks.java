@@ -1,7 +1,6 @@
 package dev.synod.member;
 
 import dev.synod.paxos.MemberRef;
-import dev.synod.state.Level;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -11,7 +10,7 @@ import java.util.UUID;
  * for. So a leader that has space itself could fill the disks of the others with growing writes, until even
  * deletes and releases no longer fit.
  *
- * <p>A member whose disk is full tells the leader every second. The first release ignores this message.
+ * <p>A member whose disk is full tells the leader every second.
  */
 final class FullDisks {
     private static final long TELL_NANOS = 1_000_000_000;
@@ -31,7 +30,7 @@ final class FullDisks {
     }
 
     private boolean tells() {
-        return context.replica.spaceExhausted() && context.options.levelMax() > Level.FIRST;
+        return context.replica.spaceExhausted();
     }
 
     /** Called in every step. */
@@ -47,9 +46,7 @@ final class FullDisks {
     }
 
     void onDiskFull(UUID from) {
-        if (context.options.levelMax() > Level.FIRST) {
-            heardNanos.put(from, context.nowNanos());
-        }
+        heardNanos.put(from, context.nowNanos());
     }
 
     /**

@@ -73,7 +73,6 @@ final class Leases extends Part {
     private final MemberContext context;
     private final Proposals proposals;
     private final Reads reads;
-    private final Levels levels;
     private final ClaimChanges claimChanges;
     /** The last report of each member to this leader. */
     private final TreeMap<UUID, PeerMessage.Progress> progress = new TreeMap<>();
@@ -85,12 +84,10 @@ final class Leases extends Part {
     private boolean timing;
     private long checkAtNanos = Long.MAX_VALUE;
 
-    Leases(MemberContext context, Proposals proposals, Reads reads, Levels levels,
-            ClaimChanges claimChanges) {
+    Leases(MemberContext context, Proposals proposals, Reads reads, ClaimChanges claimChanges) {
         this.context = context;
         this.proposals = proposals;
         this.reads = reads;
-        this.levels = levels;
         this.claimChanges = claimChanges;
     }
 
@@ -134,8 +131,7 @@ final class Leases extends Part {
             progress.clear();
             checkAtNanos = Long.MAX_VALUE;
         }
-        levels.found();
-        if (!ballot.isBottom() && !proposed && !levels.isFounding()) {
+        if (!ballot.isBottom() && !proposed) {
             proposed = true;
             Ballot mine = ballot;
             proposals.submitFirst(CommandCodec.encode(new Command.LeaderEstablished(mine)),
@@ -208,10 +204,8 @@ final class Leases extends Part {
 
     void onRenew(UUID from, PeerMessage.Renew message) {
         PeerMessage.Progress reported = progress.get(from);
-        // A member of a release before 0.6.0 reports nothing, and is treated as current.
-        long applied = reported != null && reported.nonce() == message.nonce()
-                ? reported.applied()
-                : Long.MAX_VALUE;
+        // If the report was lost, the member may not know of any change of its claims.
+        long applied = reported != null && reported.nonce() == message.nonce() ? reported.applied() : 0;
         renew(message.sessions(), applied, withheld -> context.send(from,
                 new PeerMessage.Renewed(message.nonce(), message.id(), withheld)));
     }

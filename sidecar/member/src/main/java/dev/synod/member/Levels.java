@@ -1,6 +1,6 @@
 package dev.synod.member;
 
-import dev.synod.paxos.Ballot;
+import dev.synod.paxos.Configuration;
 import dev.synod.paxos.Event;
 import dev.synod.paxos.MemberRef;
 import dev.synod.paxos.Role;
@@ -20,14 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Every second, and at once when the leader changes, each member sends the others the highest level it
- *   supports and the largest state it has memory for. The first release ignores this message.
- *   <li>The first leader of a new cluster raises the level before anything else is decided. It waits a short
- *   time until it has heard from every member. A member of an earlier release never sends the message, and so
- *   such a cluster begins at level 1.
- *   <li>Later the leader proposes a higher level once every configured member has supported it without
+ *   supports and the largest state it has memory for.
+ *   <li>A leader whose state is below the {@linkplain Level#FLOOR floor} raises it before it proposes any
+ *   command. Every accepted release supports that level, so the leader needs only the reports of a quorum,
+ *   and old volumes start although one is lost. Without these reports it could stop most members for good.
+ *   <li>Below the floor, a follower serves only if its leader supports the floor. So a cluster whose level
+ *   was held back rolls to this release, and the rollout of an older cluster stops at its first member.
+ *   <li>The leader proposes a level above the floor once every configured member has supported it without
  *   interruption for a configured time. Until then the cluster can be downgraded to the previous release.
- *   <li>From level 2 on the leader also proposes the size of the state: the smallest that any member has
- *   memory for. While a member is silent the size can be lowered, but not raised.
+ *   <li>The leader also proposes the size of the state: the smallest that any member has memory for. While a
+ *   member is silent the size can be lowered, but not raised.
  *   <li>A member stops when it learns that the cluster uses a level it does not support, because it could not
  *   read the entries that follow.
  * </ol>
@@ -37,9 +39,6 @@ final class Levels extends Part {
 
     /** How long the last message of a member stays valid. */
     private static final long BELIEVED_NANOS = 5 * TELL_NANOS;
-
-    /** How long the first leader of a cluster waits for the messages of the other members. */
-    private static final long FOUNDING_NANOS = 2 * TELL_NANOS;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -57,12 +56,9 @@ final class Levels extends Part {
     private long proposedIndex;
     private @Nullable UUID leader;
     private boolean leads;
-    /** Of the last leadership of this member in a cluster that had no leader before. */
-    private Ballot founder = Ballot.BOTTOM;
-    /** Once this is applied, so is all that earlier leaders have written. */
-    private long foundingFrom;
-    private long foundingUntilNanos;
-    private boolean founding;
+    /** Since when this member has known its leader, and has not served because of the level. */
+    private long waitsSinceNanos = NEVER;
+    private @Nullable String refusal;
 
     Levels(MemberContext context, Changes changes, BooleanSupplier established) {
         this.context = context;
@@ -72,19 +68,14 @@ final class Levels extends Part {
 
     @Override
     public long nextDeadlineNanos() {
-        return isFirstRelease() ? NEVER : tellAtNanos;
-    }
-
-    /** Whether this member acts as the first release, which neither sends nor reads these messages. */
-    private boolean isFirstRelease() {
-        return context.options.levelMax() == Level.FIRST;
+        return tellAtNanos;
     }
 
     @Override
     public void tick() {
         boolean changed =
                 established.getAsBoolean() != leads || !Objects.equals(context.replica.leader(), leader);
-        if (isFirstRelease() || !changed && context.nowNanos() < tellAtNanos) {
+        if (!changed && context.nowNanos() < tellAtNanos) {
             return;
         }
         leads = established.getAsBoolean();
@@ -98,44 +89,72 @@ final class Levels extends Part {
                 context.send(peer.uuid(), own);
             }
         }
+        noteWaiting(changed);
         agree();
     }
 
-    /**
-     * Whether this member leads a new cluster whose level is not decided yet. It proposes nothing else
-     * meanwhile.
-     */
-    boolean isFounding() {
-        return founding;
+    /** Whether the level lets this member propose or forward commands. */
+    boolean serves() {
+        if (context.state().level() >= context.options.levelMin()) {
+            return true;
+        }
+        UUID leading = context.replica.leader();
+        return leading != null && !leading.equals(context.self) && supportsFloor(heard.get(leading));
     }
 
     /**
-     * Called before this leader proposes anything. A cluster is new while no leader was ever established and
-     * nothing was written: an earlier release has no part in it. A leader can tell only when it has applied
-     * what its predecessors wrote; until then a cluster that was restarted looks new.
+     * Called before this leader proposes anything. It first applies its whole log, which may already have
+     * the raise, and a size of the state that must not be lost.
      */
-    void found() {
-        boolean first = context.replica.role() == Role.LEADER && context.state().term().isBottom()
-                && context.state().isUntouched(); // unlike after a recovery, which begins new terms
-        if (!first || isFirstRelease()) {
-            founding = false;
-            return;
+    void raiseToFloor() {
+        int floor = context.options.levelMin();
+        if (context.state().level() < floor && context.replica.role() == Role.LEADER
+                && context.state().appliedIndex() == context.replica.last() && quorumSupportsFloor()) {
+            context.paxos(new Event.Agree(floor, common().stateBytes()));
         }
-        Ballot ballot = context.replica.leadershipBallot();
-        if (!ballot.equals(founder)) {
-            founder = ballot;
-            founding = true;
-            foundingFrom = context.replica.last();
-            foundingUntilNanos = context.nowNanos() + FOUNDING_NANOS;
+    }
+
+    private boolean supportsFloor(@Nullable Heard last) {
+        return last != null && last.abilities().levelMax() >= context.options.levelMin();
+    }
+
+    private boolean quorumSupportsFloor() {
+        Configuration configuration = context.replica.configuration();
+        return configuration.voters().size() - votersWithoutFloor().size()
+                >= configuration.quorums().accept();
+    }
+
+    private List<MemberRef> votersWithoutFloor() {
+        return context.replica.configuration().voters().stream()
+                .filter(voter -> !voter.uuid().equals(context.self) && !supportsFloor(recent(voter.uuid())))
+                .toList();
+    }
+
+    /** See {@link Member#refusalOfPeers}. */
+    @Nullable
+    String refusal() {
+        return refusal;
+    }
+
+    /** A report may be on its way, so peers are named only after the time for which a report is valid. */
+    private void noteWaiting(boolean leaderChanged) {
+        refusal = null;
+        if (leader == null || serves()) {
+            waitsSinceNanos = NEVER;
+        } else if (leaderChanged || waitsSinceNanos == NEVER) {
+            waitsSinceNanos = context.nowNanos();
+        } else if (context.nowNanos() - waitsSinceNanos >= BELIEVED_NANOS && !isAboutToRaise()) {
+            refusal = """
+                    this member serves no clients, because these members are too old and do not report level \
+                    %s of the data formats: %s; stop all members, and start them with this release, which \
+                    opens their volumes"""
+                    .formatted(context.options.levelMin(), String.join(", ",
+                            votersWithoutFloor().stream().map(MemberRef::address).toList()));
         }
-        if (!founding || context.state().appliedIndex() < foundingFrom) {
-            return;
-        }
-        Common common = common();
-        boolean raised = common.level() > context.state().level()
-                && context.paxos(new Event.Agree(common.level(), common.stateBytes())).refusal() == null;
-        founding = !raised && context.state().level() < context.options.levelMax()
-                && context.nowNanos() < foundingUntilNanos;
+    }
+
+    private boolean isAboutToRaise() {
+        return context.self.equals(leader) && quorumSupportsFloor();
     }
 
     /** Whether this release supports the level of the cluster; if not, the member stops. */
@@ -149,9 +168,6 @@ final class Levels extends Part {
     }
 
     void onAbilities(UUID from, PeerMessage.Abilities abilities) {
-        if (isFirstRelease()) {
-            return;
-        }
         if (!knows(abilities.level())) {
             return;
         }
@@ -243,13 +259,13 @@ final class Levels extends Part {
         return without;
     }
 
-    /** The level that a member supports; the first while it is silent, as members of that release are. */
+    /** The level that a member supports; the floor while it is silent, so that it holds back a raise. */
     private int levelMaxOf(UUID uuid) {
         if (uuid.equals(context.self)) {
             return context.options.levelMax();
         }
         Heard last = recent(uuid);
-        return last == null ? Level.FIRST : last.abilities().levelMax();
+        return last == null ? context.options.levelMin() : last.abilities().levelMax();
     }
 
     private @Nullable Heard recent(UUID uuid) {

@@ -90,7 +90,7 @@ public final class Member {
         proposals = new Proposals(context, levels, digests, parts, firstNumber);
         forwardedCommands = new ForwardedCommands(context, proposals, digests);
         var claimChanges = new ClaimChanges(context);
-        leases = new Leases(context, proposals, reads, levels, claimChanges);
+        leases = new Leases(context, proposals, reads, claimChanges);
         attachments = new Attachments(context, proposals, leases, parts, firstNumber);
         claims = new Claims(context, proposals, attachments);
         watches = new Watches(context, reads);
@@ -211,6 +211,7 @@ public final class Member {
         }
         do {
             apply();
+            levels.raiseToFloor();
             leases.lead();
             attachments.update();
             proposals.flush();
@@ -400,11 +401,11 @@ public final class Member {
     }
 
     /**
-     * Whether it is ready to serve: it knows a leader, has applied all known decided entries, and does not
-     * lag.
+     * Whether it is ready to serve: it knows a leader, has applied all known decided entries, does not lag,
+     * and does not wait for the lowest level at which it serves.
      */
     public boolean ready() {
-        return context.ready();
+        return context.ready() && levels.serves();
     }
 
     /** Whether its state stays behind the decided entries, so that clients would learn of no change. */
@@ -470,6 +471,11 @@ public final class Member {
     /** Whether another member has recently said that it does not support this level. */
     public boolean hasPeerBelow(int level) {
         return state().level() < level && levels.hasPeerBelow(level);
+    }
+
+    /** Why it serves no clients although there is a leader: which peers are too old. Otherwise null. */
+    public @Nullable String refusalOfPeers() {
+        return levels.refusal();
     }
 
     /** Until this member raises the level by itself; {@link Long#MAX_VALUE} when it does not. */

@@ -29,8 +29,10 @@ import dev.synod.state.Limits;
  * @param bookmarkNanos the time between two bookmarks of a silent watch; default 500 ms, so that a second
  *     never passes without one
  * @param silenceNanos the time after which a watch without a confirmed bookmark ends; default 3 s
- * @param levelMax the highest level of shared formats that it supports; less than {@link Level#KNOWN} in
- *     tests, for a member of an earlier release
+ * @param levelMin the lowest level of shared formats at which it serves as the leader; less than
+ *     {@link Level#FLOOR} in tests, for a member of release 0.10
+ * @param levelMax the highest level that it supports; other than {@link Level#KNOWN} in tests, for a member
+ *     of another release
  * @param levelAfterNanos how long all members must support a higher level before it is decided; default 10
  *     min
  * @param stateBytes the largest state that fits into memory; default 16 MiB
@@ -51,6 +53,7 @@ public record MemberOptions(
         long waitingBytesMax,
         long bookmarkNanos,
         long silenceNanos,
+        int levelMin,
         int levelMax,
         long levelAfterNanos,
         long stateBytes) {
@@ -70,15 +73,20 @@ public record MemberOptions(
     public static MemberOptions of(Options paxos) {
         return new MemberOptions(paxos, 10, 20 * MILLISECOND_NANOS, SECOND_NANOS, AUTO, AUTO, 5_000,
                 4 << 20, 1_024, 10_000, 300 * SECOND_NANOS, 5_120, 8 << 20, 500 * MILLISECOND_NANOS,
-                3 * SECOND_NANOS, Level.KNOWN, 600 * SECOND_NANOS, Limits.STATE_BYTES_MAX);
+                3 * SECOND_NANOS, Level.FLOOR, Level.KNOWN, 600 * SECOND_NANOS, Limits.STATE_BYTES_MAX);
     }
 
     /** These options for a member that supports other levels, or has memory for a state of another size. */
     public MemberOptions knowing(int levelsMax, long afterNanos, long stateBytesHeld) {
+        return knowing(levelMin, levelsMax, afterNanos, stateBytesHeld);
+    }
+
+    /** These options for a member that also serves from another level on. */
+    public MemberOptions knowing(int levelsMin, int levelsMax, long afterNanos, long stateBytesHeld) {
         return new MemberOptions(paxos, driftPerMille, marginNanos, renewalNanosMax, snapshotEntries,
                 snapshotBytes, keepEntries, keepBytes, digestEvery, historyRevisions, historyNanos,
-                waitingMax,
-                waitingBytesMax, bookmarkNanos, silenceNanos, levelsMax, afterNanos, stateBytesHeld);
+                waitingMax, waitingBytesMax, bookmarkNanos, silenceNanos, levelsMin, levelsMax, afterNanos,
+                stateBytesHeld);
     }
 
     /** Checks the limits, and derives from them the limit of the log in memory. */

@@ -79,7 +79,7 @@ sealed interface PeerMessage {
     record Departed(List<SessionRef> sessions) implements PeerMessage {}
 
     /**
-     * What the sender supports. The first release ignores this message.
+     * What the sender supports.
      *
      * @param levelMax the highest level of shared formats that it supports
      * @param level that of its state
@@ -88,7 +88,7 @@ sealed interface PeerMessage {
     record Abilities(int levelMax, int level, long stateBytes) implements PeerMessage {}
 
     /**
-     * Precedes each {@link Renew}. Releases before 0.6.0 neither send nor read it.
+     * Precedes each {@link Renew}.
      *
      * @param nonce the nonce of the sender's process
      * @param applied the last entry that the sender has applied
@@ -97,14 +97,13 @@ sealed interface PeerMessage {
 
     /**
      * Commands wait for space in the window of the leader, so the forwarded ones are probably only late.
-     * Releases before 0.6.0 ignore this message.
      *
      * @param nonce the nonce of the receiver's process
      * @param firstId the lowest number that the leader has accepted from it, and has not answered
      */
     record Backlog(long nonce, long firstId) implements PeerMessage {}
 
-    /** The sender's disk is full. The first release ignores this message. */
+    /** The sender's disk is full. */
     record DiskFull() implements PeerMessage {}
 
     /**

@@ -172,7 +172,7 @@ final class Proposals extends Part {
         if (!leads && !waiting.isEmpty()) {
             dropOwn();
         }
-        if (waiting.isEmpty() || levels.isFounding()) {
+        if (waiting.isEmpty() || !levels.serves()) {
             return;
         }
         if (digests.diverged()) {

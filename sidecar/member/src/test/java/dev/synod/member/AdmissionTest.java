@@ -79,16 +79,6 @@ final class AdmissionTest {
     }
 
     @Test
-    void belowLevel5SmallValuesCountWithTheMemoryThatTheyUseAtAnOlderMember() {
-        cluster = new Cluster(1, MemberOptions.DEFAULT.knowing(4, 0, Limits.STATE_BYTES_MAX));
-        node = cluster.leader();
-        assertThat(fill("default", Limits.OPERATIONS_MAX, SMALL).text()).contains("bytes of memory");
-
-        assertThat(state().bytes()).isLessThan(Limits.STATE_BYTES_MAX / 2);
-        assertThat(state().memoryBytes()).isBetween(20L << 20, Limits.memoryMax(Limits.STATE_BYTES_MAX));
-    }
-
-    @Test
     void deletedValuesFreeSpace() {
         fill("default", 1, LARGE);
 

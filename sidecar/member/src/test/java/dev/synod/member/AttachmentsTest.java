@@ -17,8 +17,8 @@ final class AttachmentsTest {
         MemberOptions d = MemberOptions.of(Options.DEFAULT);
         return new MemberOptions(d.paxos(), d.driftPerMille(), d.marginNanos(), d.renewalNanosMax(), 20,
                 d.snapshotBytes(), 5, d.keepBytes(), 16, 30, d.historyNanos(), d.waitingMax(),
-                d.waitingBytesMax(), d.bookmarkNanos(), 60_000 * Cluster.MILLIS, d.levelMax(),
-                d.levelAfterNanos(), d.stateBytes());
+                d.waitingBytesMax(), d.bookmarkNanos(), 60_000 * Cluster.MILLIS, d.levelMin(),
+                d.levelMax(), d.levelAfterNanos(), d.stateBytes());
     }
 
     private void beginToRestore() {

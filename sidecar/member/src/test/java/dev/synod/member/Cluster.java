@@ -25,6 +25,7 @@ import dev.synod.state.Label;
 import dev.synod.state.Reply;
 import dev.synod.state.Restore;
 import dev.synod.state.StateMachine;
+import dev.synod.state.pages.PagePool;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -90,8 +91,8 @@ public final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, 1, uuid.getLeastSignificantBits(), true,
                     Ballot.BOTTOM, Ballot.BOTTOM, Seal.NONE, configuration, 0, null, 0, List.of(), 0, null,
                     null);
-            member = new Member(recovered, null, options, parts(), random.child(uuid.toString()),
-                    now);
+            member = new Member(recovered, emptyState(options), options, parts(),
+                    random.child(uuid.toString()), now);
         }
 
         /** A new process on the same volume, which holds {@code more} entries and knows none as decided. */
@@ -108,8 +109,12 @@ public final class Cluster {
             Recovered recovered = new Recovered(CLUSTER, uuid, ++incarnation, uuid.getLeastSignificantBits(),
                     true, before.promised(), before.accepted(), Seal.NONE, before.configuration(), 0, null, 0,
                     log, 0, null, null);
-            member = new Member(recovered, null, options, parts(),
+            member = new Member(recovered, emptyState(options), options, parts(),
                     random.child(uuid + " " + incarnation), now);
+        }
+
+        private static StateMachine emptyState(MemberOptions options) {
+            return new StateMachine(CLUSTER, StoreRegistry.ALL, new PagePool(), options.levelMax());
         }
 
         private List<Part.Factory> parts() {
@@ -361,6 +366,15 @@ public final class Cluster {
         nodes.values().forEach(node -> node.restart(options, List.of(more)));
         cut.clear();
         nodes.values().forEach(node -> node.step());
+    }
+
+    /** Ends one member, and starts it again. */
+    void restart(Node node, MemberOptions options) {
+        cut.add(node.uuid);
+        pass(10);
+        node.restart(options, List.of());
+        cut.remove(node.uuid);
+        node.step();
     }
 
     /** An id that no request has. */

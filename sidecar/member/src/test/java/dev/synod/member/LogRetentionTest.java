@@ -27,7 +27,7 @@ final class LogRetentionTest {
                 d.snapshotEntries(), 1_000_000, d.keepEntries(), 500_000, d.digestEvery(),
                 d.historyRevisions(), d.historyNanos(), d.waitingMax(), d.waitingBytesMax(),
                 d.bookmarkNanos(),
-                d.silenceNanos(), d.levelMax(), d.levelAfterNanos(), d.stateBytes());
+                d.silenceNanos(), d.levelMin(), d.levelMax(), d.levelAfterNanos(), d.stateBytes());
     }
 
     private static Command put(int key) {

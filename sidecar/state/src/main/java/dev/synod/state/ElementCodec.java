@@ -65,9 +65,9 @@ final class ElementCodec {
      *
      * @throws MalformedException if the bytes are not an element
      */
-    static Element read(ByteReader r, int type, Stores stores) {
+    static Element read(ByteReader r, int type, Stores stores, int levelMax) {
         return switch (type) {
-            case HEADER -> readHeader(r);
+            case HEADER -> readHeader(r, levelMax);
             case SESSION -> new Element.OfSession(readSession(r));
             case REPLY -> new Element.OfReply(r.readLong(), r.readLong(), r.readSizedBytes());
             case HOLDER -> new Element.OfHolder(Forms.readName(r), Forms.readHolder(r));
@@ -96,13 +96,13 @@ final class ElementCodec {
         }
     }
 
-    private static Element.Header readHeader(ByteReader r) {
+    private static Element.Header readHeader(ByteReader r, int levelMax) {
         int level = r.readShort();
         if (level < Level.FIRST) {
             throw new MalformedException("level " + level + " of the state; the first is " + Level.FIRST);
         }
-        if (level > Level.KNOWN) {
-            throw MalformedException.ofLaterRelease(Level.unknown("the state", level, Level.KNOWN));
+        if (level > levelMax) {
+            throw MalformedException.ofLaterRelease(Level.unknown("the state", level, levelMax));
         }
         return new Element.Header(
                 r.readUuid(), r.readLong(), r.readLong(), r.readLong(), r.readLong(), Forms.readTerm(r),

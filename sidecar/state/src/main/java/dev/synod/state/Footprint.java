@@ -23,9 +23,6 @@ final class Footprint {
     /** An entry of a sorted map, and the object that holds the element while a snapshot is written. */
     private static final int ENTRY_BYTES = 32 + 24;
 
-    /** A version without its key and value at a member of release 0.2, which keeps values as objects. */
-    private static final int VERSION_OBJECTS_BYTES = 462;
-
     /** An entry of an index by session. */
     private static final int BELONGING_BYTES = 32 + 32;
 
@@ -177,11 +174,5 @@ final class Footprint {
     static long ofClaim(String name, Claimant claimant, int valueBytes) {
         return CLAIM_BYTES + 2L * STRING_BYTES + name.length() + claimant.owner().length() + ARRAY_BYTES
                 + valueBytes;
-    }
-
-    /** The memory of a version at a member of release 0.2 or earlier. */
-    static long asObjects(Version version) {
-        int bound = version.session() == 0 ? 0 : BELONGING_BYTES;
-        return (long) VERSION_OBJECTS_BYTES + version.key().length() + version.valueBytes() + bound;
     }
 }

@@ -13,14 +13,16 @@ final class Ledger {
 
     private final Tally tally = new Tally();
     private final PagePool pages;
+    private final int levelMax;
     private long index;
     private long revision = FIRST_REVISION;
     private int level = Level.FIRST;
     private long stateBytesMax = Limits.STATE_BYTES_MAX;
     private EventList events = new EventList();
 
-    Ledger(PagePool pages) {
+    Ledger(PagePool pages, int levelMax) {
         this.pages = pages;
+        this.levelMax = levelMax;
     }
 
     PagePool pages() {
@@ -70,9 +72,8 @@ final class Ledger {
      * higher level could then not be read.
      */
     void agree(int nextLevel, long nextStateBytesMax) {
-        if (nextLevel > Level.KNOWN) {
-            throw new IllegalArgumentException(
-                    "level " + nextLevel + " is not known, " + Level.KNOWN + " is");
+        if (nextLevel > levelMax) {
+            throw new IllegalArgumentException("level " + nextLevel + " is not known, " + levelMax + " is");
         }
         level = Math.max(level, nextLevel);
         stateBytesMax =

@@ -15,6 +15,12 @@ public final class Level {
     /** The level of the first release. */
     public static final int FIRST = 1;
 
+    /**
+     * The lowest level at which a leader of this build proposes commands. Data of lower levels is still read,
+     * and their entries are applied as their releases did.
+     */
+    public static final int FLOOR = 6;
+
     /** The highest level that this build can read and write. */
     public static final int KNOWN = 6;
 

@@ -21,6 +21,7 @@ public final class Restore {
     private static final Place VERSIONS = new Place(ElementCodec.VERSION, 0, "", 0, "");
 
     private final Stores stores;
+    private final int levelMax;
     private final StateMachine state;
     private final ByteWriter pending = new ByteWriter(StateSnapshot.CHUNK_BYTES);
     private Element.@Nullable Header header;
@@ -30,13 +31,18 @@ public final class Restore {
 
     /** Begins to restore a state with these stores. */
     public Restore(Stores stores) {
-        this(stores, new PagePool());
+        this(stores, new PagePool(), Level.KNOWN);
     }
 
-    /** Begins to restore a state whose pages come from {@code pages}, which no other state may use. */
-    public Restore(Stores stores, PagePool pages) {
+    /**
+     * Begins to restore a state whose pages come from {@code pages}, which no other state may use.
+     *
+     * @param levelMax {@link Level#KNOWN}; higher in tests of the agreement, with the same formats
+     */
+    public Restore(Stores stores, PagePool pages, int levelMax) {
         this.stores = stores;
-        state = new StateMachine(new UUID(0, 0), stores, pages);
+        this.levelMax = levelMax;
+        state = new StateMachine(new UUID(0, 0), stores, pages, levelMax);
     }
 
     /**
@@ -77,13 +83,13 @@ public final class Restore {
         }
         int type = reader.readByte();
         if (header == null) {
-            acceptHeader(ElementCodec.read(reader, type, stores));
+            acceptHeader(ElementCodec.read(reader, type, stores, levelMax));
         } else if (type == StateSnapshot.END) {
             acceptEnd(reader);
         } else if (type == ElementCodec.VERSION) {
             acceptVersion(reader);
         } else {
-            acceptElement(ElementCodec.read(reader, type, stores));
+            acceptElement(ElementCodec.read(reader, type, stores, levelMax));
         }
         reader.expectEnd();
     }

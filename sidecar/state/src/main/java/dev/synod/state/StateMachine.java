@@ -39,13 +39,17 @@ public final class StateMachine {
 
     /** Creates the state of a cluster before its first entry: empty, at revision 1. */
     public StateMachine(UUID clusterId, Stores storeTypes) {
-        this(clusterId, storeTypes, new PagePool());
+        this(clusterId, storeTypes, new PagePool(), Level.KNOWN);
     }
 
-    /** Creates an empty state whose pages come from {@code pages}, which no other state may use. */
-    public StateMachine(UUID clusterId, Stores storeTypes, PagePool pages) {
+    /**
+     * Creates an empty state whose pages come from {@code pages}, which no other state may use.
+     *
+     * @param levelMax {@link Level#KNOWN}; higher in tests of the agreement, with the same formats
+     */
+    public StateMachine(UUID clusterId, Stores storeTypes, PagePool pages, int levelMax) {
         this.clusterId = clusterId;
-        ledger = new Ledger(pages);
+        ledger = new Ledger(pages, levelMax);
         elections = new Elections(ledger);
         sessions = new Sessions(ledger);
         replies = new Replies(ledger, sessions);
@@ -96,7 +100,6 @@ public final class StateMachine {
                 if (ledger.level() > Level.FIRST) {
                     sessions.beginKeys();
                 }
-                versions.agreed();
                 stores.forEach(Store::agreed);
             }
             case Payload.LeaderStart other -> skip(entry.index());
@@ -292,11 +295,6 @@ public final class StateMachine {
     /** The limit of {@link #bytes()}. When it is reached, only commands that add nothing are accepted. */
     public long bytesMax() {
         return ledger.stateBytesMax();
-    }
-
-    /** Whether no client has ever opened a session, acquired a lock or written a value. */
-    public boolean isUntouched() {
-        return ledger.revision() == 1 && sessions.next() == 1;
     }
 
     /** Level of the formats that all members share; 1 until they agree on another. */

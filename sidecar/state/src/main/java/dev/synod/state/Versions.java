@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  * leaves nothing for the old generation.
  */
 final class Versions {
-    /** From this level on, all members keep values in pages. */
-    private static final int PAGED_LEVEL = 5;
-
     /** A search skips the other versions of a key after this many, because a key may have thousands. */
     private static final int STEPS_BEFORE_SEEK = 16;
 
@@ -33,7 +30,6 @@ final class Versions {
     /** The current keys of each session. */
     private final KeyIndex bound;
     private final ByteWriter scratch = new ByteWriter(0);
-    private boolean allPaged;
     private long compacted;
     private long deletions;
     private long historyBytes;
@@ -285,35 +281,15 @@ final class Versions {
 
     /**
      * The memory of a version, with its entry in the index of sessions and the entry that its deletion will
-     * add to the index of revisions. While a member of an earlier release may be in the cluster, it is at
-     * least the memory that the version takes there.
+     * add to the index of revisions.
      */
-    private long memoryOf(Version version) {
-        long bytes = SortedPages.memoryOf(version.headBytes() + version.valueBytes())
+    private static long memoryOf(Version version) {
+        return SortedPages.memoryOf(version.headBytes() + version.valueBytes())
                 + KeyIndex.memoryOf(version.key()) * (version.session() == 0 ? 1 : 2);
-        return allPaged ? bytes : Math.max(bytes, Footprint.asObjects(version));
     }
 
     private void charge(Key key, long bytes) {
         ledger.tally().footprint().change(key.text(), bytes);
-    }
-
-    /** Called after the members agreed on a level. */
-    void agreed() {
-        if (!allPaged && ledger.level() >= PAGED_LEVEL) {
-            chargeAll(-1);
-            allPaged = true;
-            chargeAll(1);
-        }
-    }
-
-    private void chargeAll(int sign) {
-        for (Cursor cursor = pages.first(); cursor.exists(); cursor.next()) {
-            Version version = Version.at(cursor);
-            long bytes = sign * memoryOf(version);
-            charge(version.key(), bytes);
-            historyMemoryBytes += version.isCurrent() ? 0 : bytes;
-        }
     }
 
     // Snapshots.
@@ -356,7 +332,6 @@ final class Versions {
 
     void restore(Element.Header header) {
         compacted = header.compacted();
-        agreed();
     }
 
     /** Appends the element of a snapshot that follows its type in {@code reader}. */

@@ -178,7 +178,7 @@ class FootprintTest {
     @Test
     void steadyWritesAndSnapshotsReuseTheirPages() {
         var pages = new PagePool();
-        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages));
+        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages, Level.KNOWN));
         var random = new SeededRandom(1);
         long created = 0;
         for (int round = 0; round < 20; round++) {

@@ -25,10 +25,10 @@ final class ModelValuesTest {
     private record Open(SnapshotParts parts, List<Bytes> expected, List<Bytes> written) {}
 
     private final SeededRandom random = new SeededRandom(Long.getLong("synod.seed", 1));
-    private final Ledger modelLedger = new Ledger(new PagePool());
+    private final Ledger modelLedger = new Ledger(new PagePool(), Level.KNOWN);
     private final ModelValues model = new ModelValues(modelLedger);
     private final ArrayDeque<Open> snapshots = new ArrayDeque<>();
-    private Ledger ledger = new Ledger(new PagePool());
+    private Ledger ledger = new Ledger(new PagePool(), Level.KNOWN);
     private Versions versions = new Versions(ledger);
     private Values values = new Values(ledger, versions);
     private int pageBytes;
@@ -50,10 +50,6 @@ final class ModelValuesTest {
             assertThat(versions.historyBytes()).isEqualTo(model.historyBytes());
             read();
             continueSnapshots();
-            if (i == COMMANDS / 2) {
-                ledger.agree(Level.KNOWN, Limits.STATE_BYTES_MAX);
-                versions.agreed();
-            }
             if (random.chance(0.004)) {
                 restore();
             }
@@ -66,7 +62,7 @@ final class ModelValuesTest {
     }
 
     private void createEmpty() {
-        ledger = new Ledger(new PagePool(pageBytes, true));
+        ledger = new Ledger(new PagePool(pageBytes, true), Level.KNOWN);
         versions = new Versions(ledger);
         values = new Values(ledger, versions);
     }

@@ -156,7 +156,7 @@ final class StateSnapshotTest {
     @Test
     void aSnapshotThatIsGivenUpHasNoMoreChunksAndReturnsItsPages() {
         var pages = new PagePool();
-        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages));
+        var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages, Level.KNOWN));
         machine.put("a", "1");
         long created = pages.createdPages();
         StateSnapshot snapshot = machine.state.capture();

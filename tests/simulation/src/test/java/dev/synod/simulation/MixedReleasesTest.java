@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class MixedReleasesTest {
     /**
-     * Members of the first release work together until faults have started each of them again with the next
-     * one. Then the level is raised, and a newcomer of the first release ends.
+     * Members of the previous release work together until faults have started each of them again with the
+     * next one. Then the level is raised, and a newcomer of the previous release ends.
      */
     @Test
     void comeToTheSameStateBeforeAndAfterTheLevelIsRaised() {

@@ -64,6 +64,7 @@ final class ReleasedVolumesTest {
             assertThat(verify.status()).as(verify.out()).isZero();
             StateMachine state = volumes.state(member.getKey(), member.getValue().index());
             assertThat(SampleCluster.contents(state)).as(member.getKey()).isEqualTo(volumes.contents());
+            assertThat(state.level()).as(member.getKey()).isEqualTo(volumes.level());
             assertThat(Applied.of(state)).as(member.getKey()).isEqualTo(member.getValue());
         }
     }
@@ -105,9 +106,9 @@ final class ReleasedVolumesTest {
     private void runAndRaise(String sample) throws Exception {
         ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
 
-        start(Map.of()); // the level is raised after ten minutes
+        start(Map.of()); // a level above the floor is raised after ten minutes
         awaitAll(node -> node.status().ready());
-        assertThat(read(StateMachine::level)).isEqualTo(volumes.level());
+        assertThat(read(StateMachine::level)).isEqualTo(Math.max(volumes.level(), Level.FLOOR));
         long revision = read(StateMachine::revision);
         // The session remembers this request, so it is answered, but not executed again.
         put(new Request(1, 5, 5), "default/old/once");

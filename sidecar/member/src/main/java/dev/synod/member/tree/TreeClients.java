@@ -17,7 +17,6 @@ import dev.synod.state.tree.Tree;
 import dev.synod.state.tree.TreeAnswered;
 import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeEvent;
-import dev.synod.state.tree.TreeLevel;
 import dev.synod.state.tree.TreeOperation;
 import dev.synod.state.tree.TreeOutcome;
 import java.util.ArrayDeque;
@@ -188,13 +187,7 @@ final class TreeClients implements TreeWatches.Listener {
                         () -> repeating.add(event.connection())));
         connections.put(connection.id, connection);
         bySession.put(connection.session, connection);
-        if (host.state().level() < TreeLevel.NODES) {
-            String why = """
-                    the cluster is at level %s and has no tree before level %s: upgrade all members, and \
-                    remove spec.upgrade.level or run synodctl upgrade --finish"""
-                    .formatted(host.state().level(), TreeLevel.NODES);
-            hangUp(connection, new TreeOutput.HungUp(connection.id, why, true));
-        } else if (!isCurrent(connection)) {
+        if (!isCurrent(connection)) {
             hangUp(connection, "the session is not attached here any more");
         } else {
             updateHold(connection);
@@ -228,13 +221,9 @@ final class TreeClients implements TreeWatches.Listener {
     }
 
     private void hangUp(Connection connection, String why) {
-        hangUp(connection, new TreeOutput.HungUp(connection.id, why));
-    }
-
-    private void hangUp(Connection connection, TreeOutput.HungUp output) {
         if (connections.containsKey(connection.id)) {
             forget(connection, Long.MAX_VALUE);
-            host.send(output);
+            host.send(new TreeOutput.HungUp(connection.id, why));
         }
     }
 

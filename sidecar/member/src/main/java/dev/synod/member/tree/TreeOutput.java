@@ -49,15 +49,8 @@ public sealed interface TreeOutput extends Part.Output {
     /**
      * The connection ends. It may be closed at any time, because the client then connects again and
      * continues.
-     *
-     * @param atLimit whether the client will lose its connections again until a person changes something
      */
-    record HungUp(long connection, String why, boolean atLimit) implements TreeOutput {
-        /** The client can continue on another connection. */
-        public HungUp(long connection, String why) {
-            this(connection, why, false);
-        }
-    }
+    record HungUp(long connection, String why) implements TreeOutput {}
 
     /** What a watch reports. The order is that of the numbers in ZooKeeper's protocol, from 1. */
     enum Change {

@@ -12,6 +12,7 @@ import dev.synod.member.tree.TreeOutput.Answered;
 import dev.synod.member.tree.TreeOutput.Change;
 import dev.synod.member.tree.TreeOutput.HungUp;
 import dev.synod.member.tree.TreeOutput.Notified;
+import dev.synod.state.Level;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.Acls;
@@ -370,13 +371,14 @@ final class TreeClientsTest {
         assertThat(commands).as("16 at once, and one for all that had to wait").isEqualTo(17);
     }
 
+    /** That is possible during a rollout, while a member of release 0.10 leads. */
     @Test
-    void aClientIsDisconnectedIfTheLevelHasNoTree() {
+    void aClientThatWritesAtALevelWithoutATreeIsDisconnected() {
         var old = new Cluster(1,
-                MemberOptions.DEFAULT.knowing(TreeLevel.NODES - 1, 0, Limits.STATE_BYTES_MAX));
+                MemberOptions.DEFAULT.knowing(Level.FIRST, TreeLevel.NODES - 1, 0, Limits.STATE_BYTES_MAX));
         var client = new TreeClient(old, old.leader());
-        assertThat(client.output()).singleElement().isInstanceOfSatisfying(HungUp.class,
-                hungUp -> assertThat(hungUp).returns(true, HungUp::atLimit).extracting(HungUp::why).asString()
-                        .contains("upgrade all members"));
+        client.ask(new TreeRequest.Exists("/", true), createNode("/a"));
+        assertThat(client.output(2).getLast()).isInstanceOfSatisfying(HungUp.class,
+                hungUp -> assertThat(hungUp.why()).contains("upgrade all members"));
     }
 }

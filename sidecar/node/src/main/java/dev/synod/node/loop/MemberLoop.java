@@ -79,6 +79,7 @@ public final class MemberLoop {
     private @Nullable UUID leader;
     private @Nullable Role role;
     private @Nullable String fault;
+    private @Nullable String refusal;
     private volatile boolean ready;
     private boolean diskFull;
     private Runnable onReadiness = () -> {};
@@ -386,6 +387,11 @@ public final class MemberLoop {
         }
         noteRole(running, replica);
         noteReadiness(running.ready());
+        String before = refusal;
+        refusal = running.refusalOfPeers();
+        if (refusal != null && !refusal.equals(before)) {
+            LOG.error("{}", refusal);
+        }
     }
 
     private static List<String> addresses(List<MemberRef> members) {

@@ -419,7 +419,7 @@ public final class Settings {
                 count(Setting.KEEP_ENTRIES), usual.keepBytes(), usual.digestEvery(),
                 usual.historyRevisions(), usual.historyNanos(), usual.waitingMax(),
                 usual.waitingBytesMax() / queues,
-                usual.bookmarkNanos(), usual.silenceNanos(), usual.levelMax(),
+                usual.bookmarkNanos(), usual.silenceNanos(), usual.levelMin(), usual.levelMax(),
                 nanos(Setting.UPGRADE_AFTER), count(Setting.STATE_SIZE));
     }
 

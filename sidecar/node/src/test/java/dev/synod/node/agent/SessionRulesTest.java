@@ -67,7 +67,7 @@ final class SessionRulesTest {
         MemberOptions d = MemberOptions.DEFAULT;
         return new MemberOptions(d.paxos(), 0, 0, d.renewalNanosMax(), d.snapshotEntries(), d.snapshotBytes(),
                 d.keepEntries(), d.keepBytes(), d.digestEvery(), d.historyRevisions(), d.historyNanos(),
-                d.waitingMax(), d.waitingBytesMax(), d.bookmarkNanos(), d.silenceNanos(), d.levelMax(),
-                d.levelAfterNanos(), d.stateBytes());
+                d.waitingMax(), d.waitingBytesMax(), d.bookmarkNanos(), d.silenceNanos(), d.levelMin(),
+                d.levelMax(), d.levelAfterNanos(), d.stateBytes());
     }
 }

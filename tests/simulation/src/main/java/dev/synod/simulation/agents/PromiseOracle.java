@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.simulation.check.ChosenLog;
 import dev.synod.simulation.check.Violation;
+import dev.synod.simulation.coordination.Release;
 import dev.synod.simulation.port.History;
 import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
@@ -11,7 +12,6 @@ import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
-import dev.synod.state.registry.StoreRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -70,7 +70,7 @@ final class PromiseOracle implements Oracle {
     @Override
     public void begin(WorldFacts world) {
         facts = world;
-        state = new StateMachine(world.cluster(), StoreRegistry.ALL);
+        state = Release.emptyState(world.cluster());
     }
 
     @Override

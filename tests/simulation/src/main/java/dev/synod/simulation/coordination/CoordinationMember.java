@@ -78,7 +78,7 @@ public final class CoordinationMember
     private final Deadlines<Long> reports = new Deadlines<>();
     private @Nullable Member member;
     private @Nullable Frontend frontend;
-    private int levelMax = Level.KNOWN;
+    private Release release = Release.CURRENT;
     private int levelProposed = Level.FIRST;
     private long lastId;
     private boolean stepping;
@@ -107,13 +107,13 @@ public final class CoordinationMember
     public void recovered(Recovered recovered) {
         Snapshot snapshot = recovered.snapshot();
         StateMachine restored = snapshot == null
-                ? new StateMachine(recovered.cluster(), StoreRegistry.ALL, pages())
+                ? new StateMachine(recovered.cluster(), StoreRegistry.ALL, pages(), Release.NEXT.levelMax)
                 : read(snapshot);
         if (restored == null) {
             return;
         }
-        levelMax = levelMax(recovered, restored);
-        Member started = new Member(recovered, restored, options(levelMax), PartRegistry.ALL,
+        release = release(recovered, restored);
+        Member started = new Member(recovered, restored, options(), PartRegistry.ALL,
                 machine.random().child("member"), machine.nowNanos());
         member = started;
         view.running(started.replica(), this, queues(started));
@@ -123,22 +123,26 @@ public final class CoordinationMember
 
     /**
      * The release that this process runs. During its first starts, a member is upgraded and downgraded at
-     * random. The members of the first configuration begin with the first release. A member is not downgraded
-     * once its volume has data of a higher level, which the first release could not read.
+     * random. The members of the first configuration begin with the previous release. A member is not
+     * downgraded once its volume has data of a level that this release could not read.
      */
-    private int levelMax(Recovered recovered, StateMachine restored) {
-        if (recovered.incarnation() > knobs.count(Knob.OLD_STARTS)
-                || restored.level() > Level.FIRST
-                || recovered.log().stream().anyMatch(entry -> entry.payload() instanceof Payload.Agreement)) {
-            return Level.KNOWN;
+    private Release release(Recovered recovered, StateMachine restored) {
+        if (knobs.count(Knob.OLD_STARTS) == 0) {
+            return Release.CURRENT;
+        }
+        int levelMax = Release.PREVIOUS.levelMax;
+        if (recovered.incarnation() > knobs.count(Knob.OLD_STARTS) || restored.level() > levelMax
+                || recovered.log().stream().anyMatch(entry -> entry.payload() instanceof Payload.Agreement a
+                        && a.level() > levelMax)) {
+            return Release.NEXT;
         }
         MemberRef own = recovered.configuration().member(recovered.member());
         boolean begins =
                 recovered.incarnation() == 1 && own != null && own.number() <= knobs.count(Knob.MEMBERS);
-        return begins || machine.random().child("release").chance(0.5) ? Level.FIRST : Level.KNOWN;
+        return begins || machine.random().child("release").chance(0.5) ? Release.PREVIOUS : Release.NEXT;
     }
 
-    private MemberOptions options(int levelMax) {
+    private MemberOptions options() {
         Options paxos = new Options(
                 knobs.get(Knob.HEARTBEAT),
                 knobs.get(Knob.ELECTION_TIMEOUT),
@@ -163,8 +167,9 @@ public final class CoordinationMember
                 WAITING_BYTES_MAX,
                 knobs.get(Knob.BOOKMARK),
                 knobs.get(Knob.WATCH_SILENCE),
-                levelMax,
-                knobs.get(Knob.LEVEL_AFTER),
+                release.levelMin,
+                release.levelMax,
+                release == Release.PREVIOUS ? Long.MAX_VALUE : knobs.get(Knob.LEVEL_AFTER),
                 knobs.get(Knob.STATE_BYTES));
     }
 
@@ -175,7 +180,7 @@ public final class CoordinationMember
         // The last frame can exceed the limit, and the same amount is added while a new leader's log is
         // adopted.
         long logBytesMax =
-                2 * options(Level.KNOWN).logBytesMax() + knobs.get(Knob.FRAME_BYTES)
+                2 * options().logBytesMax() + knobs.get(Knob.FRAME_BYTES)
                         + Limits.REQUEST_BYTES_MAX;
         List<ReplicaView.Queue> queues = new ArrayList<>(driver.queues(logBytesMax));
         queues.add(new ReplicaView.Queue("proposals", core::proposalsUndecided, () -> window));
@@ -201,7 +206,7 @@ public final class CoordinationMember
             return null;
         }
         try {
-            Restore restore = new Restore(StoreRegistry.ALL, pages());
+            Restore restore = new Restore(StoreRegistry.ALL, pages(), Release.NEXT.levelMax);
             restore.accept(bytes, 0, bytes.length);
             return restore.finish();
         } catch (MalformedException e) {
@@ -471,7 +476,7 @@ public final class CoordinationMember
 
     /** The highest level that the release of this process supports. */
     int levelMax() {
-        return levelMax;
+        return release.levelMax;
     }
 
     /** The highest level that this process has proposed as a leader, or the first level. */

@@ -25,9 +25,6 @@ public final class CoordinationSubject implements Subject {
     /** How many of the largest values fit into the state, so that a few keys fill it. */
     private static final int VALUES_IN_A_SMALL_STATE = 4;
 
-    /** The tree exists from a level on, so runs that use it must reach this level soon. */
-    private static final long TREE_AFTER_NANOS = 2_000_000_000L;
-
     private static final String DAMAGED = "damaged";
     private static final List<String> VOUCHING = List.of("Promise", "Accepted");
     /** The error of wild clocks in parts per million. */
@@ -57,8 +54,7 @@ public final class CoordinationSubject implements Subject {
         }
         knobs = knobs.get(Knob.VALUE_BYTES) == 0 ? knobs : large(knobs);
         if (knobs.get(Knob.TREES) > 0) {
-            knobs = knobs.with(Knob.OLD_STARTS, 0)
-                    .with(Knob.LEVEL_AFTER, Math.min(knobs.get(Knob.LEVEL_AFTER), TREE_AFTER_NANOS));
+            knobs = knobs.with(Knob.OLD_STARTS, 0); // level 1 has no tree
         }
         return knobs.isOn(Knob.WILD_CLOCKS) ? wild(knobs) : knobs;
     }

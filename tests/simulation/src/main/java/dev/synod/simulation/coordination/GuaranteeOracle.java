@@ -300,7 +300,7 @@ final class GuaranteeOracle implements Oracle {
     private StateMachine state() {
         StateMachine ahead = state;
         if (ahead == null) {
-            ahead = new StateMachine(facts().cluster(), StoreRegistry.ALL);
+            ahead = Release.emptyState(facts().cluster());
             state = ahead;
         }
         return ahead;

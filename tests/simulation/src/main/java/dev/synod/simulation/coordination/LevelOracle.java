@@ -12,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a higher level is proposed only if every member has recently run a release that supports it,
- * and that no member applies entries of a level that its release does not support.
+ * Checks that a level above the floor is proposed only if every member has recently run a release that
+ * supports it, and that no member applies entries of a level that its release does not support.
  */
 final class LevelOracle implements Oracle {
     /** Counts proposals of a higher level. */
@@ -30,7 +30,7 @@ final class LevelOracle implements Oracle {
 
     /** When a member last ran a release that supports every level. */
     private final Map<UUID, Long> ableAt = new HashMap<>();
-    private int proposed = Level.FIRST;
+    private int proposed = Level.FLOOR;
     private @Nullable WorldFacts facts;
 
     @Override
@@ -50,7 +50,7 @@ final class LevelOracle implements Oracle {
             throw new Violation(INVARIANT, "machine " + machine + " applied entries of level " + level
                     + ", and its release knows levels up to " + process.levelMax());
         }
-        if (process.levelMax() == Level.KNOWN) {
+        if (process.levelMax() == Release.NEXT.levelMax) {
             ableAt.put(process.self(), world.nowNanos());
         }
         if (process.levelProposed() > proposed) {

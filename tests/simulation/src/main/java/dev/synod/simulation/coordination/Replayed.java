@@ -60,7 +60,7 @@ final class Replayed {
     private final ExactlyOnce once = new ExactlyOnce();
 
     Replayed(UUID cluster) {
-        state = new StateMachine(cluster, StoreRegistry.ALL);
+        state = Release.emptyState(cluster);
         reference = new Comparison(cluster, state);
     }
 
@@ -221,7 +221,7 @@ final class Replayed {
 
     /** The text of an unused lock or election. */
     String unused(String name) {
-        return view(new StateMachine(state.clusterId(), StoreRegistry.ALL), name).toString();
+        return view(Release.emptyState(state.clusterId()), name).toString();
     }
 
     /** All changes of values, by revision. */

@@ -31,7 +31,7 @@ final class SecondLife {
 
     SecondLife(ChosenLog chosen, UUID cluster) {
         this.chosen = chosen;
-        state = new StateMachine(cluster, StoreRegistry.ALL);
+        state = Release.emptyState(cluster);
         reference = new Comparison(cluster, state);
     }
 

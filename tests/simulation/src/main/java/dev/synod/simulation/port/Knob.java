@@ -175,8 +175,8 @@ public enum Knob {
     WAITING("waiting", Unit.COUNT, (r, k) -> r.chance(0.5) ? 4_096 : Draw.logarithmic(r, 4, 128)),
 
     /**
-     * The number of starts during which a member may run the first release, which supports only level 1.
-     * After that it always runs this release.
+     * The number of starts during which a member may run the previous release, which serves at level 1. After
+     * that it runs a release with one more level than this one. With 0, it always runs this release.
      */
     OLD_STARTS("oldStarts", Unit.COUNT, (r, k) -> r.chance(0.6) ? 0 : 1 + r.below(4)),
     /** How long all members must support a higher level before it is proposed. */

@@ -26,7 +26,6 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CallDeadline;
 import dev.synod.node.rpc.SessionKeyFilter;
-import dev.synod.state.Claim;
 import dev.synod.state.Command;
 import dev.synod.state.Fence;
 import dev.synod.state.Holder;
@@ -111,14 +110,9 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
         if (permits == 0) {
             text = "lock %s was in use as another kind, mutex or semaphore; ask again when it is free"
                     .formatted(name);
-        } else if (state.level() >= Claim.MIXED_PERMITS_LEVEL) {
+        } else {
             text = "lock %s is in use as a semaphore with %s permits; ask for a permit, or use another name"
                     .formatted(name, permits);
-        } else {
-            text = """
-                    lock %s is in use as a semaphore with %s permits; ask for a permit with that number. \
-                    Different numbers need level %s of the data formats, and the cluster uses level %s"""
-                    .formatted(name, permits, Claim.MIXED_PERMITS_LEVEL, state.level());
         }
         return new Reply.Refused(Refusal.LOCK_KIND_MISMATCH, text, permits);
     }

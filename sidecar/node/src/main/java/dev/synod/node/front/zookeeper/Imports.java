@@ -11,13 +11,11 @@ import dev.synod.member.Answer;
 import dev.synod.node.admin.AdminErrors;
 import dev.synod.node.admin.AdminService;
 import dev.synod.node.loop.MemberHost;
-import dev.synod.node.loop.NodeStatus;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeForms;
 import dev.synod.state.tree.TreeImport;
-import dev.synod.state.tree.TreeLevel;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
@@ -36,15 +34,6 @@ final class Imports {
     }
 
     private void importNodes(ImportNodesRequest request, StreamObserver<ImportNodesResponse> responses) {
-        NodeStatus status = host.loop().status();
-        if (status.role() != null && status.level() < TreeLevel.IMPORTS) {
-            responses.onError(AdminErrors.of(Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_NOT_ALLOWED,
-                    """
-                            the cluster is at level %s, and imports need level %s: upgrade all members and \
-                            wait, or run synodctl upgrade --finish"""
-                            .formatted(status.level(), TreeLevel.IMPORTS)));
-            return;
-        }
         TreeImport nodes;
         try {
             ByteReader reader = new ByteReader(request.getNodes().toByteArray());

@@ -489,12 +489,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
             }
             case TreeOutput.Muted muted -> {}
             case TreeOutput.HungUp hungUp -> {
-                if (hungUp.atLimit()) {
-                    zooKeeper.warn(channel, hungUp.why());
-                } else {
-                    LOG.debug("closing the connection of ZooKeeper client {}: {}", channel.remoteAddress(),
-                            hungUp.why());
-                }
+                LOG.debug("closing the connection of ZooKeeper client {}: {}", channel.remoteAddress(),
+                        hungUp.why());
                 finish();
             }
         }

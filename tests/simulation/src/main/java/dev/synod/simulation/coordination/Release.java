@@ -1,0 +1,30 @@
+package dev.synod.simulation.coordination;
+
+import dev.synod.state.Level;
+import dev.synod.state.StateMachine;
+import dev.synod.state.pages.PagePool;
+import dev.synod.state.registry.StoreRegistry;
+import java.util.UUID;
+
+/** The releases that a simulated member can run. All are the current code, with other levels. */
+public enum Release {
+    /** Release 0.10 with a level that is held back: as the leader, it serves at level 1. */
+    PREVIOUS(Level.FIRST, Level.KNOWN),
+    /** This build. */
+    CURRENT(Level.FLOOR, Level.KNOWN),
+    /** This build with one more level, which changes no format and exists only in tests. */
+    NEXT(Level.FLOOR, Level.KNOWN + 1);
+
+    final int levelMin;
+    final int levelMax;
+
+    Release(int levelMin, int levelMax) {
+        this.levelMin = levelMin;
+        this.levelMax = levelMax;
+    }
+
+    /** Creates an empty state that can apply the log of any of these releases. */
+    public static StateMachine emptyState(UUID cluster) {
+        return new StateMachine(cluster, StoreRegistry.ALL, new PagePool(), NEXT.levelMax);
+    }
+}
