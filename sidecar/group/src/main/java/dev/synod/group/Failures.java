@@ -215,7 +215,7 @@ final class Failures {
         // A canary counts as lent until it has worked, or the plan would give this replica its whole share.
         boolean isOnTrial = !failed.get(shard) && broken.get(shard);
         boolean isHome = isShown && now.planned.get(shard) && now.held.get(shard) && !isOnTrial;
-        if (isHome || !now.isInForce || !now.seesDetails || now.standing != Standing.READY) {
+        if (isHome || !now.isInForce || now.standing != Standing.READY) {
             lent.clear(shard);
             failed.set(shard, broken.get(shard)); // the plan gives it back after its pause only with this
         }

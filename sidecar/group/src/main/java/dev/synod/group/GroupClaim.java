@@ -8,7 +8,6 @@ import dev.synod.claim.Standing;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -297,9 +296,7 @@ public final class GroupClaim {
     }
 
     private void watchFailed(CallError error) {
-        // In an upgrade, an agent can move to a member that is too old. The watch returns after its upgrade.
-        boolean isOfOldMember = error.code().equals("UNIMPLEMENTED") && outlook != null;
-        if (!error.isTemporary() && !isOfOldMember) {
+        if (!error.isTemporary()) {
             refused(error);
         }
         hasMissedViews = true;
@@ -419,13 +416,11 @@ public final class GroupClaim {
             case NOT_ASKING, NO_WATCH -> shards.started();
         };
         SortedMap<Integer, BitSet> reserved = absences.reserved();
-        return new ReplicaDetails(outlook == null || outlook.seesDetails, standing,
-                failures.health(own), obstacle, limit,
-                failures.lent(), crashes.suspects(own), crashes.highest(own), absences.followed(),
-                returnSeconds(), List.copyOf(reserved.keySet()),
-                new Appendix(outlook == null || outlook.seesAppendix, crashes.delayed(shards.running()),
-                        List.copyOf(reserved.values()), failures.recovered(), trial.retry(),
-                        trial.isInCrashLoop(outlook)));
+        return new ReplicaDetails(standing, failures.health(own), obstacle, limit, failures.lent(),
+                crashes.suspects(own), crashes.highest(own), absences.followed(), returnSeconds(),
+                List.copyOf(reserved.keySet()), crashes.delayed(shards.running()),
+                List.copyOf(reserved.values()), failures.recovered(), trial.retry(),
+                trial.isInCrashLoop(outlook));
     }
 
     /** Shards wait neither for a copy, nor for a replica that is likely to crash again. */

@@ -14,28 +14,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record GroupView(String name, long revision, List<Replica> replicas) {
     /**
-     * The view on which all replicas agree. While one of them plans without details, as in release 0.8.0, all
-     * must do so. Otherwise each side could wait for the number of shards of the other one.
-     */
-    GroupView agreed() {
-        return hasDetails()
-                ? this
-                : new GroupView(name, revision, replicas.stream().map(Replica::withoutDetails).toList());
-    }
-
-    boolean hasDetails() {
-        return replicas.stream().filter(replica -> replica.hasRecord() && replica.shardCount() != 0)
-                .allMatch(replica -> replica.details().seesDetails());
-    }
-
-    /** Whether all replicas hand a shard over for a trial, which earlier releases do only for the balance. */
-    boolean lendsForTrials() {
-        return replicas.stream().filter(replica -> replica.hasRecord() && replica.shardCount() != 0)
-                .map(replica -> replica.details().appendix())
-                .allMatch(appendix -> appendix != null && appendix.isSeen());
-    }
-
-    /**
      * The number of shards that is in force; 0 if no replica asks for shards.
      *
      * <ol>

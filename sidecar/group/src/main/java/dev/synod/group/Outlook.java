@@ -21,9 +21,6 @@ final class Outlook {
     final boolean usesOtherCount;
     final boolean hasGroupStarted;
     final boolean hasOwnRecord;
-    /** False if the member hides the details of its own record, or their appendix. */
-    final boolean seesDetails;
-    final boolean seesAppendix;
     /** The standing with which the plan counts it. */
     final Standing standing;
     /** Whether it gets its whole share. */
@@ -75,15 +72,12 @@ final class Outlook {
         usesOtherCount = view.usesOtherCount(shardCount);
         hasGroupStarted = view.hasStartedWithout(id);
         hasOwnRecord = own != null;
-        seesDetails = own == null || own.record().details() != null;
-        seesAppendix = own == null || own.details().appendix() != null;
         standing = share == null ? Standing.READY : share.standing;
         isPreferred = share != null && share.isPreferred();
-        canGetTrial = shardCount != 0 && isInForce && (share == null || view.lendsForTrials()
-                || share.count > 0 || share.standing == Standing.NOT_READY);
-        canRetry = isInForce && votesInForce > 0 && view.lendsForTrials();
+        canGetTrial = shardCount != 0 && isInForce;
+        canRetry = isInForce && votesInForce > 0;
         hasSpareShard = plan.healthyShards() > votesInForce;
-        roomForGuests = view.hasDetails() ? plan.roomForGuestsOf(id) : 0;
+        roomForGuests = plan.roomForGuestsOf(id);
 
         int count = isInForce ? shardCount : 0;
         held = shards(count, shard -> own != null && own.held().get(shard));

@@ -61,8 +61,7 @@ public final class Plan {
     }
 
     /** @param reserved see {@link Absences#reserved}. The view may not show that yet */
-    Plan(GroupView seen, Map<Integer, BitSet> reserved) {
-        GroupView view = seen.agreed();
+    Plan(GroupView view, Map<Integer, BitSet> reserved) {
         shardCount = view.shardCount();
         holders = new Replica[shardCount];
         keepers = new Share[shardCount];
@@ -73,33 +72,26 @@ public final class Plan {
                 view.replicas().stream().filter(replica -> replica.shardCount() == shardCount).toList();
         isResharding = view.usesOtherCount(shardCount) || replicas.isEmpty();
         boolean isAnyReady = view.votesFor(shardCount) > 0;
-        boolean lendsForTrials = seen.lendsForTrials();
-        replicas.forEach(replica -> add(replica, isAnyReady, lendsForTrials));
+        replicas.forEach(replica -> add(replica, isAnyReady));
         turns.addAll(shares);
-        if (seen.hasDetails()) {
-            Collections.rotate(turns, -Math.floorMod(view.name().hashCode(), Math.max(1, turns.size())));
-        }
+        Collections.rotate(turns, -Math.floorMod(view.name().hashCode(), Math.max(1, turns.size())));
         keepHeldShards();
         placeLentShards();
         placeAwaitedShards();
-        if (seen.hasDetails()) {
-            reserve(view, reserved);
-        }
+        reserve(view, reserved);
         placeWantedShards();
         Quotas.divide(turns, shardCount);
         placeOpenShards();
         balance();
         checkInvariants();
-        if (lendsForTrials) {
-            turns.stream().filter(Share::isOnTrial).forEach(this::lendForTrial);
-        }
+        turns.stream().filter(Share::isOnTrial).forEach(this::lendForTrial);
     }
 
-    private void add(Replica replica, boolean isAnyReady, boolean lendsForTrials) {
+    private void add(Replica replica, boolean isAnyReady) {
         replica.held().stream().forEach(shard -> holders[shard] = replica);
         awaited.or(replica.awaited());
         if (!replica.isLeaving()) {
-            var share = new Share(replica, isAnyReady, lendsForTrials);
+            var share = new Share(replica, isAnyReady);
             shares.add(share);
             replica.held().stream().forEach(shard -> keepers[shard] = share);
             replica.awaited().stream().forEach(shard -> waiters[shard] = share);

@@ -46,8 +46,7 @@ final class Registration {
 
     /** Compares the key with a view, because anybody with the right to write can delete or change it. */
     void seen(long revision, @Nullable ReplicaRecord record) {
-        if (cancel == null && revision >= storedRevision && stored != null && !stored.equals(record)
-                && !stored.withoutAppendix().equals(record) && !stored.withoutDetails().equals(record)) {
+        if (cancel == null && revision >= storedRevision && stored != null && !stored.equals(record)) {
             isUncertain = true;
         }
     }

@@ -32,17 +32,9 @@ public record Replica(String id, String identity, long joinRevision, ReplicaReco
         return state() == ReplicaState.LEAVING;
     }
 
-    /** Its details, or what release 0.8.0 assumes. */
+    /** Its details, or the assumed ones if it has none. */
     ReplicaDetails details() {
         return record.details() == null ? ReplicaDetails.assumed(record.failed()) : record.details();
-    }
-
-    Replica withoutDetails() {
-        return with(record.withoutDetails());
-    }
-
-    Replica with(ReplicaRecord other) {
-        return new Replica(id, identity, joinRevision, other, held, awaited, usesCount);
     }
 
     boolean isReady() {

@@ -12,9 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a {@link ReplicaRecord} that release 0.8.0 neither writes nor passes on.
+ * The part of a {@link ReplicaRecord} that members pass on as bytes, so that it can get further fields.
  *
- * @param seesDetails false while its member hides the details, so that it plans without them
  * @param limit the number of shards that it can hold while it has an obstacle
  * @param lent the shards that count as its own while others run them. It wants those back that are not among
  *     its failed ones
@@ -22,11 +21,16 @@ import org.jspecify.annotations.Nullable;
  * @param crashes how many owners of those shards have died in a row
  * @param returnSeconds how long its shards wait for its identity when it has gone
  * @param absent the hash codes of the identities for which it waits
- * @param appendix null if the replica or the member that shows it has release 0.9.0
+ * @param delayed its own and the free shards that are in backoff, because their earlier owners have died
+ * @param reserved the shards that wait for each absent identity; empty if the record has no room for them
+ * @param recovered those of its failed shards whose work has succeeded since
+ * @param retry the shard that it needs for its trial, because that has failed there; -1 if any will do. See
+ *     {@link Doubt#retry}
+ * @param isInCrashLoop see {@link Trial#isInCrashLoop}
  */
-public record ReplicaDetails(boolean seesDetails, Standing standing, Health health, Obstacle obstacle,
-        int limit, BitSet lent, BitSet suspects, int crashes, Followed followed, int returnSeconds,
-        List<Integer> absent, @Nullable Appendix appendix) {
+public record ReplicaDetails(Standing standing, Health health, Obstacle obstacle, int limit, BitSet lent,
+        BitSet suspects, int crashes, Followed followed, int returnSeconds, List<Integer> absent,
+        BitSet delayed, List<BitSet> reserved, BitSet recovered, int retry, boolean isInCrashLoop) {
     static final int ABSENT_MAX = 8;
 
     /** Whether its work succeeds, best first. Records store the position of a constant. */
@@ -67,66 +71,39 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         static final Followed NONE = new Followed(0, 0);
     }
 
-    /**
-     * The fields that release 0.9.0 neither writes nor passes on.
-     *
-     * @param isSeen false while its member hides the appendix, so that it plans without it
-     * @param delayed its own and the free shards that are in backoff, because their earlier owners have died
-     * @param reserved the shards that wait for each absent identity; empty if the record has no room for them
-     * @param recovered those of its failed shards whose work has succeeded since
-     * @param retry the shard that it needs for its trial, because that has failed there; -1 if any will do
-     * @param isInCrashLoop see {@link Trial#isInCrashLoop}
-     */
-    public record Appendix(boolean isSeen, BitSet delayed, List<BitSet> reserved, BitSet recovered,
-            int retry, boolean isInCrashLoop) {}
-
-    ReplicaDetails with(@Nullable Appendix other) {
-        return new ReplicaDetails(seesDetails, standing, health, obstacle, limit, lent, suspects, crashes,
-                followed, returnSeconds, absent, other);
-    }
-
-    /** See {@link Doubt#retry}. */
-    int retry() {
-        return appendix == null ? GroupLock.NO_SHARD : appendix.retry;
-    }
-
-    boolean isInCrashLoop() {
-        return appendix != null && appendix.isInCrashLoop;
+    /** These details without the sets that a record leaves out if it is too large. */
+    ReplicaDetails shortened() {
+        return new ReplicaDetails(standing, health, obstacle, limit, lent, suspects, crashes, followed,
+                returnSeconds, absent, new BitSet(), List.of(), new BitSet(), retry, isInCrashLoop);
     }
 
     /** Whether the block of this shard has not started, because its earlier owners have died. */
     public boolean isDelayed(int shard) {
-        return appendix != null && appendix.delayed.get(shard);
+        return delayed.get(shard);
     }
 
     /** The shards that are blamed for more than one death, as far as it shows them. */
     public BitSet crashing() {
         var crashing = crashes >= Crashes.BACKOFF_FROM ? (BitSet) suspects.clone() : new BitSet();
-        if (appendix != null) {
-            crashing.or(appendix.delayed);
-        }
+        crashing.or(delayed);
         return crashing;
     }
 
     /** The longest backoff that its delayed shards can have; 0 if it has none. */
     public long backoffNanos() {
-        return appendix == null
-                ? 0
-                : appendix.delayed.stream().mapToLong(shard -> Crashes.backoffNanos(shard, crashes)).max()
-                        .orElse(0);
+        return delayed.stream().mapToLong(shard -> Crashes.backoffNanos(shard, crashes)).max().orElse(0);
     }
 
     /** The shards that wait for the absent identity with this index; empty if they are unknown. */
     public BitSet reservedFor(int index) {
-        return appendix == null || index >= appendix.reserved.size()
-                ? new BitSet()
-                : appendix.reserved.get(index);
+        return index < reserved.size() ? reserved.get(index) : new BitSet();
     }
 
-    /** What release 0.8.0 assumes: a shard that has failed goes to any replica without failures. */
+    /** For a replica without details. A shard that has failed goes to any replica without failures. */
     static ReplicaDetails assumed(BitSet failed) {
-        return new ReplicaDetails(false, Standing.READY, failed.isEmpty() ? Health.PROVEN : Health.FAILING,
-                Obstacle.NONE, 0, failed, new BitSet(), 0, Followed.NONE, 0, List.of(), null);
+        return new ReplicaDetails(Standing.READY, failed.isEmpty() ? Health.PROVEN : Health.FAILING,
+                Obstacle.NONE, 0, failed, new BitSet(), 0, Followed.NONE, 0, List.of(), new BitSet(),
+                List.of(), new BitSet(), GroupLock.NO_SHARD, false);
     }
 
     /** Why the replica takes fewer shards than others, for people; empty if it takes its share. */
@@ -134,7 +111,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         if (obstacle != Obstacle.NONE) {
             return obstacle.text();
         }
-        if (isInCrashLoop()) {
+        if (isInCrashLoop) {
             return """
                     its process has died several times in a row, so other replicas are preferred until it \
                     has run a shard for 30 s; see the log of its previous process""";
@@ -150,7 +127,7 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
     /** Later releases may append fields. */
     public Bytes encode() {
         var out = new ByteWriter(32);
-        out.writeBoolean(seesDetails);
+        out.writeBoolean(true); // replicas of release 0.10.0 follow older rules unless both flags are set
         out.writeByte(standing.ordinal());
         out.writeByte(health.ordinal());
         out.writeByte(obstacle.ordinal());
@@ -163,15 +140,13 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
         out.writeNaturalInt(returnSeconds);
         out.writeByte(absent.size());
         absent.forEach(out::writeInt);
-        if (appendix != null) {
-            out.writeBoolean(appendix.isSeen);
-            ReplicaRecord.writeShards(out, appendix.delayed);
-            out.writeByte(appendix.reserved.size());
-            appendix.reserved.forEach(shards -> ReplicaRecord.writeShards(out, shards));
-            ReplicaRecord.writeShards(out, appendix.recovered);
-            out.writeInt(appendix.retry);
-            out.writeBoolean(appendix.isInCrashLoop);
-        }
+        out.writeBoolean(true); // the second flag
+        ReplicaRecord.writeShards(out, delayed);
+        out.writeByte(reserved.size());
+        reserved.forEach(shards -> ReplicaRecord.writeShards(out, shards));
+        ReplicaRecord.writeShards(out, recovered);
+        out.writeInt(retry);
+        out.writeBoolean(isInCrashLoop);
         return Bytes.of(out.toArray());
     }
 
@@ -181,24 +156,34 @@ public record ReplicaDetails(boolean seesDetails, Standing standing, Health heal
             return null;
         }
         try {
-            var in = new ByteReader(value.array());
-            return new ReplicaDetails(in.readBoolean(), constant(in, Standing.values()),
-                    constant(in, Health.values()), constant(in, Obstacle.values()), in.readNaturalInt(),
-                    ReplicaRecord.readShards(in, count), ReplicaRecord.readShards(in, count),
-                    in.readNaturalInt(),
-                    new Followed(atMost(in.readNaturalInt(), GroupSettings.SHARDS_MAX), in.readNaturalInt()),
-                    in.readNaturalInt(), readList(in, in::readInt), readAppendix(in, count));
+            return read(new ByteReader(value.array()), count);
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }
     }
 
-    private static @Nullable Appendix readAppendix(ByteReader in, int count) {
-        return in.remaining() == 0
-                ? null
-                : new Appendix(in.readBoolean(), ReplicaRecord.readShards(in, count),
-                        readList(in, () -> ReplicaRecord.readShards(in, count)),
-                        ReplicaRecord.readShards(in, count), in.readInt(), in.readBoolean());
+    private static ReplicaDetails read(ByteReader in, int count) {
+        in.readBoolean(); // the first flag
+        Standing standing = constant(in, Standing.values());
+        Health health = constant(in, Health.values());
+        Obstacle obstacle = constant(in, Obstacle.values());
+        int limit = in.readNaturalInt();
+        BitSet lent = ReplicaRecord.readShards(in, count);
+        BitSet suspects = ReplicaRecord.readShards(in, count);
+        int crashes = in.readNaturalInt();
+        var followed =
+                new Followed(atMost(in.readNaturalInt(), GroupSettings.SHARDS_MAX), in.readNaturalInt());
+        int returnSeconds = in.readNaturalInt();
+        List<Integer> absent = readList(in, in::readInt);
+        if (in.remaining() == 0) { // release 0.9.0 has stored no more
+            return new ReplicaDetails(standing, health, obstacle, limit, lent, suspects, crashes, followed,
+                    returnSeconds, absent, new BitSet(), List.of(), new BitSet(), GroupLock.NO_SHARD, false);
+        }
+        in.readBoolean(); // the second flag
+        return new ReplicaDetails(standing, health, obstacle, limit, lent, suspects, crashes, followed,
+                returnSeconds, absent, ReplicaRecord.readShards(in, count),
+                readList(in, () -> ReplicaRecord.readShards(in, count)), ReplicaRecord.readShards(in, count),
+                in.readInt(), in.readBoolean());
     }
 
     private static <T> List<T> readList(ByteReader in, Supplier<T> element) {

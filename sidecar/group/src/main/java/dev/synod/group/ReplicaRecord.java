@@ -4,10 +4,8 @@ import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.state.GroupNames;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param failed the shards whose work has recently failed at this replica
  * @param error the error of the last of these failures
  * @param stuck the shards whose blocks ignore their signal
- * @param details null if the replica or the member that shows it has release 0.8.0
+ * @param details null for a stranger, if they are malformed, and in a record that release 0.8.0 has stored
  */
 public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet failed, String error,
         BitSet stuck, @Nullable ReplicaDetails details) {
@@ -30,32 +28,15 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
                 ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
     }
 
-    /** As a member of release 0.8.0 shows it. */
-    ReplicaRecord withoutDetails() {
-        return new ReplicaRecord(settings, state, failed, error, stuck, null);
-    }
-
-    /** As a member of release 0.9.0 shows it. */
-    ReplicaRecord withoutAppendix() {
-        return with(null);
-    }
-
-    private ReplicaRecord with(@Nullable Appendix appendix) {
-        return new ReplicaRecord(settings, state, failed, error, stuck,
-                details == null ? null : details.with(appendix));
-    }
-
     /**
-     * This record, cut to the size above which members ignore it. Plans depend on the sets of the appendix,
+     * This record, cut to the size above which members ignore it. Plans depend on the sets of its details,
      * so they are left out only if a shorter error does not suffice.
      */
     ReplicaRecord fitting() {
-        Appendix appendix = details == null ? null : details.appendix();
-        if (appendix == null || withError("").excess() <= 0) {
+        if (details == null || withError("").excess() <= 0) {
             return withFittingError();
         }
-        return with(new Appendix(appendix.isSeen(), new BitSet(), List.of(), new BitSet(), appendix.retry(),
-                appendix.isInCrashLoop()))
+        return new ReplicaRecord(settings, state, failed, error, stuck, details.shortened())
                 .withFittingError();
     }
 

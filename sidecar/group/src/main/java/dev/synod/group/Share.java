@@ -2,7 +2,6 @@ package dev.synod.group;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
 import java.util.BitSet;
@@ -14,8 +13,6 @@ final class Share {
     /** Its standing; READY if no replica is ready. */
     final Standing standing;
     private final int capacity;
-    /** Whether its trial is a quota of one shard, as in release 0.9.0. */
-    private final boolean hasTrialQuota;
 
     /** The shards that count as its own. */
     int count;
@@ -31,11 +28,10 @@ final class Share {
     int due;
 
     /** @param isAnyReady if no replica is, all count as ready */
-    Share(Replica replica, boolean isAnyReady, boolean lendsForTrials) {
+    Share(Replica replica, boolean isAnyReady) {
         this.replica = replica;
         this.details = replica.details();
         this.standing = isAnyReady ? details.standing() : Standing.READY;
-        this.hasTrialQuota = standing == Standing.ON_TRIAL && !lendsForTrials;
         int own = replica.record().settings().capacity();
         this.capacity = details.obstacle() == Obstacle.NONE
                 ? own
@@ -45,12 +41,12 @@ final class Share {
     /**
      * Stands for a replica that is expected back. It keeps its shards, and runs none of them.
      *
-     * @param shards empty if only release 0.9.0 has seen it go. It then keeps an even share of any shards
+     * @param shards empty if no record has room for them. It then keeps an even share of any shards
      */
     static Share ofAbsent(int shardCount, BitSet shards) {
         var settings = new GroupSettings(shardCount, shards.cardinality(), Bytes.EMPTY, shards);
         var record = new ReplicaRecord(settings, ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
-        return new Share(new Replica("", "", 0, record, new BitSet(), new BitSet(), false), false, false);
+        return new Share(new Replica("", "", 0, record, new BitSet(), new BitSet(), false), false);
     }
 
     boolean isAbsent() {
@@ -63,8 +59,7 @@ final class Share {
 
     /** Whether the shard has failed here, and has not succeeded here since. */
     boolean stillFails(int shard) {
-        Appendix appendix = details.appendix();
-        return hasFailed(shard) && (appendix == null || !appendix.recovered().get(shard));
+        return hasFailed(shard) && !details.recovered().get(shard);
     }
 
     /** Whether its trial needs one certain shard. */
@@ -89,8 +84,7 @@ final class Share {
     }
 
     boolean takesFromOthers() {
-        return replica.state() == ReplicaState.SETTLED
-                || hasTrialQuota && replica.state() == ReplicaState.NEW;
+        return replica.state() == ReplicaState.SETTLED;
     }
 
     /** The shards that it does not give away. */
@@ -100,9 +94,7 @@ final class Share {
 
     /** The greatest quota while other replicas can take the rest. */
     int wanted() {
-        return isPreferred()
-                ? possible()
-                : Math.min(possible(), Math.max(count, hasTrialQuota ? 1 : 0));
+        return isPreferred() ? possible() : count;
     }
 
     /** The greatest quota while replicas whose work does not fail can take the rest. */

@@ -42,7 +42,7 @@ final class FailuresTest {
 
     private BitSet recovered() {
         Replica owner = GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst();
-        return Objects.requireNonNull(owner.details().appendix()).recovered();
+        return owner.details().recovered();
     }
 
     @Test
@@ -432,23 +432,5 @@ final class FailuresTest {
             assertThat(fleet.running()).isEqualTo(12);
             fleet.pass(31);
         }
-    }
-
-    @Test
-    void replicasAtAnOlderMemberStillPassFailedShardsOnAndThenStopWriting() {
-        List<Pod> pods = fleet.settled(2, 4);
-        pods.getLast().member = ReplicaRecord::withoutDetails;
-        pods.getFirst().failing.set(0, 4);
-
-        pods.getFirst().failAll();
-        fleet.pass(10);
-        assertThat(fleet.shares()).containsExactly(0, 4);
-
-        pods.getFirst().failing.clear();
-        fleet.pass(200);
-        long index = fleet.state.appliedIndex();
-        fleet.pass(600);
-        assertThat(fleet.shares()).containsExactly(2, 2);
-        assertThat(fleet.state.appliedIndex()).isEqualTo(index);
     }
 }

@@ -36,7 +36,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Replicas of one group around a real state machine, in virtual time. A message takes 1 to 5 ms. */
@@ -60,8 +59,6 @@ final class Fleet {
     /** The times and the readiness of the replicas that join next. */
     ReplicaTimes times = ReplicaTimes.DEFAULT;
     boolean isReady = true;
-    /** What the member of a pod with the first version of a {@link Workload} shows of a record. */
-    UnaryOperator<ReplicaRecord> oldMember = UnaryOperator.identity();
     /** Runs when a block has started. */
     ObjIntConsumer<Pod> onStart = (pod, shard) -> {};
 
@@ -193,8 +190,6 @@ final class Fleet {
         boolean isBlind;
         /** Whether its session reports the loss of a lock. */
         boolean isAttached = true;
-        /** What its member shows of a record. */
-        UnaryOperator<ReplicaRecord> member = UnaryOperator.identity();
         final PodStanding standing;
         boolean asksForShards = true;
         boolean refusesWatches;
@@ -293,9 +288,7 @@ final class Fleet {
             if (!isShowing) {
                 isShowing = true;
                 soon(() -> {
-                    GroupView all = view();
-                    var shown = new GroupView(all.name(), all.revision(),
-                            all.replicas().stream().map(it -> it.with(member.apply(it.record()))).toList());
+                    GroupView shown = view();
                     isShowing = false;
                     if (!isBlind) {
                         after(MILLISECOND_NANOS, () -> changed.accept(shown));

@@ -98,7 +98,6 @@ final class KubePod {
 
     private void join(BitSet previous) {
         process = fleet.join(name, combination.settings(previous), standing);
-        process.member = version == 0 ? fleet.oldMember : process.member;
         process.finishSeconds = combination.has(Option.FINISH_WITHIN) ? Combination.FINISH_SECONDS : 0;
     }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -27,8 +26,8 @@ final class PlanTest {
     }
 
     private static ReplicaDetails details(Standing standing, Health health, BitSet lent) {
-        return new ReplicaDetails(true, standing, health, Obstacle.NONE, 0, lent, new BitSet(), 0,
-                Followed.NONE, 0, List.of(), null);
+        return new ReplicaDetails(standing, health, Obstacle.NONE, 0, lent, new BitSet(), 0, Followed.NONE, 0,
+                List.of(), new BitSet(), List.of(), new BitSet(), GroupLock.NO_SHARD, false);
     }
 
     private static <T> T any(SeededRandom random, T usual, T[] all) {
@@ -102,8 +101,7 @@ final class PlanTest {
             List<Replica> replicas = new ArrayList<>();
             for (int number = 0, size = random.below(6); number < size; number++) {
                 int count = random.chance(0.8) ? 12 : random.below(12);
-                var details = new ReplicaDetails(random.chance(0.95),
-                        any(random, Standing.READY, Standing.values()),
+                var details = new ReplicaDetails(any(random, Standing.READY, Standing.values()),
                         any(random, Health.PROVEN, Health.values()),
                         any(random, Obstacle.NONE, Obstacle.values()), random.below(20),
                         anyShards(random, count),
@@ -111,9 +109,8 @@ final class PlanTest {
                         new Followed(random.below(14), random.below(2)),
                         random.below(2),
                         random.chance(0.2) ? List.of(("pod-" + random.below(8)).hashCode()) : List.of(),
-                        new Appendix(random.chance(0.95), anyShards(random, count),
-                                List.of(anyShards(random, count)), new BitSet(),
-                                random.chance(0.2) ? random.below(count + 1) : GroupLock.NO_SHARD, false));
+                        anyShards(random, count), List.of(anyShards(random, count)), new BitSet(),
+                        random.chance(0.2) ? random.below(count + 1) : GroupLock.NO_SHARD, false);
                 Replica replica = replica(number, count, random.below(2) * random.below(6),
                         any(random, ReplicaState.SETTLED, ReplicaState.values()), anyShards(random, count),
                         details);

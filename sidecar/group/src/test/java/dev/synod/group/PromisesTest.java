@@ -2,11 +2,7 @@ package dev.synod.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.group.Combination.Event;
-import dev.synod.group.Combination.Probe;
-import dev.synod.group.Combination.Work;
 import dev.synod.group.Promises.Limit;
-import dev.synod.group.Promises.Promise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,24 +64,6 @@ final class PromisesTest {
 
         assertThat(promises.breaches).as(String.join("", history)).isEmpty();
         assertThat(promises.excuses).as(String.join("", history)).isEmpty();
-    }
-
-    /** A replica plans without the fields that its member hides, and so makes the others plan as it does. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRolloutLeavesAnEarlierReleaseBehind(boolean passesDetailsOn) {
-        for (Combination any : Combination.covering(2, 2)) {
-            // Earlier releases have no trial for more pods than shards.
-            boolean needsShard = any.probe() == Probe.READINESS || any.probe() == Probe.STARTUP;
-            var story = new Story(new Combination(Event.ROLLOUT, Work.WELL, any.replicas(),
-                    needsShard ? 24 : any.shards(), any.rollout(), any.probe(), any.options()), it -> {});
-            story.fleet.oldMember =
-                    passesDetailsOn ? ReplicaRecord::withoutAppendix : ReplicaRecord::withoutDetails;
-
-            assertThat(story.play().breaches).as(story.combination.toString()).doesNotContainKeys(
-                    Promise.HEALTHY_WORK_RUNS, Promise.HEALTHY_VERSION_ROLLS_OUT,
-                    Promise.NO_WORK_STOPS_IN_SILENCE);
-        }
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -17,14 +16,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** During an upgrade, the replicas of one group have agents of two releases, which read the same records. */
+/** This build reads the records that any release has stored, and writes them as the last release does. */
 final class ReleasedReplicasTest {
     private static final String FIRST_WITH_GROUPS = "4c9633d1";
     private static final String FIRST_WITH_DETAILS = "355fc7c7";
-    private static final String FIRST_WITH_APPENDIX = "735b8ddfe";
+    private static final String LAST_RELEASE = "735b8ddfe";
 
     /** Each line is a record in hexadecimal digits. */
     private static List<String> lines(String commit) throws IOException {
@@ -65,13 +62,13 @@ final class ReleasedReplicasTest {
     @Test
     void aReplicaKeepsItsDetails() throws IOException {
         assertThat(lines(FIRST_WITH_DETAILS)).map(line -> Objects.requireNonNull(decode(line).details()))
-                .extracting(ReplicaDetails::seesDetails, ReplicaDetails::standing, ReplicaDetails::health,
+                .extracting(ReplicaDetails::standing, ReplicaDetails::health,
                         ReplicaDetails::obstacle, ReplicaDetails::followed)
-                .containsExactly(tuple(false, Standing.READY, Health.WORKING, Obstacle.NONE, Followed.NONE),
-                        tuple(true, Standing.NOT_READY, Health.PROVEN, Obstacle.NOT_ASKING,
+                .containsExactly(tuple(Standing.READY, Health.WORKING, Obstacle.NONE, Followed.NONE),
+                        tuple(Standing.NOT_READY, Health.PROVEN, Obstacle.NOT_ASKING,
                                 new Followed(24, 3)),
-                        tuple(true, Standing.ON_TRIAL, Health.FAILING, Obstacle.NO_MEMORY, Followed.NONE),
-                        tuple(true, Standing.COPY, Health.WORKING, Obstacle.NO_WATCH, Followed.NONE));
+                        tuple(Standing.ON_TRIAL, Health.FAILING, Obstacle.NO_MEMORY, Followed.NONE),
+                        tuple(Standing.COPY, Health.WORKING, Obstacle.NO_WATCH, Followed.NONE));
     }
 
     @Test
@@ -83,22 +80,21 @@ final class ReleasedReplicasTest {
     }
 
     @Test
-    void aReplicaKeepsItsAppendix() throws IOException {
-        assertThat(lines(FIRST_WITH_APPENDIX)).map(line -> Objects.requireNonNull(decode(line).details()))
-                .map(details -> Objects.requireNonNull(details.appendix()))
+    void aReplicaKeepsItsDelayedReservedAndRecoveredShardsAndItsTrial() throws IOException {
+        assertThat(lines(LAST_RELEASE)).map(line -> Objects.requireNonNull(decode(line).details()))
                 .extracting(it -> shards(it.delayed()),
                         it -> it.reserved().stream().map(ReleasedReplicasTest::shards).toList(),
-                        it -> shards(it.recovered()), Appendix::retry, Appendix::isInCrashLoop)
+                        it -> shards(it.recovered()), ReplicaDetails::retry, ReplicaDetails::isInCrashLoop)
                 .containsExactly(tuple(List.of(), List.of(), List.of(), -1, false),
                         tuple(List.of(), List.of(List.of(0, 11), List.of(4)), List.of(), -1, false),
                         tuple(List.of(), List.of(), List.of(9), 5, false),
                         tuple(List.of(1, 23), List.of(), List.of(), -1, true));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS, FIRST_WITH_APPENDIX})
-    void aRecordIsWrittenWithTheSameBytesAndAtMostFurtherFields(String commit) throws IOException {
-        assertThat(lines(commit)).hasSize(4).allSatisfy(
+    /** During an upgrade, the replicas of one group have agents of two releases. */
+    @Test
+    void aRecordOfTheLastReleaseIsWrittenWithTheSameBytesAndAtMostFurtherFields() throws IOException {
+        assertThat(lines(LAST_RELEASE)).hasSize(4).allSatisfy(
                 line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).startsWith(line));
     }
 }

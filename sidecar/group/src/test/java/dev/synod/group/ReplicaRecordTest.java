@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Appendix;
 import dev.synod.group.ReplicaDetails.Followed;
 import dev.synod.group.ReplicaDetails.Health;
 import dev.synod.group.ReplicaDetails.Obstacle;
@@ -23,11 +22,10 @@ final class ReplicaRecordTest {
             ReplicaState.SETTLED, BitSet.valueOf(new long[] {2}), "e", BitSet.valueOf(new long[] {4}), null);
     private static final ReplicaRecord DETAILED = new ReplicaRecord(SMALL.settings(), SMALL.state(),
             SMALL.failed(), SMALL.error(), SMALL.stuck(),
-            new ReplicaDetails(true, Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
+            new ReplicaDetails(Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
                     BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
-                    List.of(-1), new Appendix(true, BitSet.valueOf(new long[] {32}),
-                            List.of(BitSet.valueOf(new long[] {64})), BitSet.valueOf(new long[] {2}), 3,
-                            true)));
+                    List.of(-1), BitSet.valueOf(new long[] {32}), List.of(BitSet.valueOf(new long[] {64})),
+                    BitSet.valueOf(new long[] {2}), 3, true));
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -36,27 +34,18 @@ final class ReplicaRecordTest {
     }
 
     @Test
-    void theDetailsFollowTheFieldsThatEarlierReleasesRead() {
-        assertThat(HexFormat.of().formatHex(DETAILED.withoutAppendix().encode().array()))
-                .isEqualTo(HexFormat.of().formatHex(SMALL.encode().array())
-                        + "0102010305000000010000000801000000100600000007000000080000000900000001ffffffff");
-    }
-
-    @Test
-    void theAppendixFollowsTheDetails() {
-        byte[] released = DETAILED.withoutAppendix().encode().array();
-
-        assertThat(ReplicaRecord.decode(Bytes.of(released))).isEqualTo(DETAILED.withoutAppendix());
+    void theDetailsFollowTheOtherFieldsWithBothFlagsSet() {
         assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
-                .isEqualTo(
-                        HexFormat.of().formatHex(released) + "01010000002001010000004001000000020300000001");
+                .isEqualTo(HexFormat.of().formatHex(SMALL.encode().array())
+                        + "0102010305000000010000000801000000100600000007000000080000000900000001ffffffff"
+                        + "01010000002001010000004001000000020300000001");
     }
 
     @Test
     void theDetailsShowTheBackoffOfTheShardsThatWait() {
         assertThat(Objects.requireNonNull(DETAILED.details()).backoffNanos())
                 .isEqualTo(Crashes.backoffNanos(5, 6)).isPositive();
-        assertThat(Objects.requireNonNull(DETAILED.withoutAppendix().details()).backoffNanos()).isZero();
+        assertThat(Objects.requireNonNull(DETAILED.details()).shortened().backoffNanos()).isZero();
     }
 
     @Test
@@ -83,9 +72,9 @@ final class ReplicaRecordTest {
         var settings = new GroupSettings(GroupSettings.SHARDS_MAX, GroupSettings.SHARDS_MAX,
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), all);
 
-        var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
+        var details = new ReplicaDetails(Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
                 Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1),
-                new Appendix(true, all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all, 1, true));
+                all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all, 1, true);
 
         var largest =
                 new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,
@@ -101,9 +90,9 @@ final class ReplicaRecordTest {
         all.set(0, GroupSettings.SHARDS_MAX);
         var settings = new GroupSettings(GroupSettings.SHARDS_MAX, 0,
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), new BitSet());
-        var details = new ReplicaDetails(true, Standing.READY, Health.FAILING, Obstacle.NONE, 0, all,
+        var details = new ReplicaDetails(Standing.READY, Health.FAILING, Obstacle.NONE, 0, all,
                 new BitSet(), 0, Followed.NONE, 1, List.of(1),
-                new Appendix(true, all, List.of(all), new BitSet(), GroupLock.NO_SHARD, false));
+                all, List.of(all), new BitSet(), GroupLock.NO_SHARD, false);
         String error = "shard 1023: " + "x".repeat(240);
 
         var fitting = new ReplicaRecord(settings, ReplicaState.NEW, all, error, new BitSet(), details)

@@ -174,17 +174,6 @@ final class StandingTest {
     }
 
     @Test
-    void allCountVotesAsBeforeWhileOneReplicaHasAnOlderMember() {
-        fleet.settled(1, 4).getFirst().member = ReplicaRecord::withoutDetails;
-        unready("new-0", 6);
-        unready("new-1", 6);
-
-        fleet.pass(15);
-
-        assertThat(fleet.shares()).containsExactly(0, 3, 3);
-    }
-
-    @Test
     void theProbePassesWhenOneShardHasWorkedAndNeverFailsAgain() {
         fleet.settled(2, 12);
         Pod next = unready("new", 12);
@@ -373,21 +362,6 @@ final class StandingTest {
 
         assertThat(probe(unready("new", 1), 10)).isEmpty();
         assertThat(fleet.shares()).containsExactly(0, 1);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void besideAnEarlierReleaseAPodPassesTheProbeIfTheBalanceHasNoShardForIt(boolean passesDetailsOn) {
-        fleet.settled(2, 2).getFirst().member =
-                passesDetailsOn ? ReplicaRecord::withoutAppendix : ReplicaRecord::withoutDetails;
-
-        assertThat(probe(unready("new", 2), 8)).isEmpty();
-
-        fleet.pass(120);
-        long index = fleet.state.appliedIndex();
-        fleet.pass(600);
-        assertThat(fleet.state.appliedIndex()).isEqualTo(index);
-        assertThat(fleet.starts).isEmpty();
     }
 
     @Test

@@ -61,9 +61,10 @@ final class GroupMetricsTest {
     /** Stores a group of eight shards, whose shard 5 has ended two replicas. */
     static void storeCrashing(Node member) {
         long session = store(member, 1, "shop/orders", 8, 0);
-        var details = new ReplicaDetails(true, Standing.READY, ReplicaDetails.Health.WORKING,
+        var details = new ReplicaDetails(Standing.READY, ReplicaDetails.Health.WORKING,
                 ReplicaDetails.Obstacle.NONE, 0, new BitSet(), BitSet.valueOf(new long[] {1 << 5}), 2,
-                new ReplicaDetails.Followed(0, 0), 0, List.of(), null);
+                new ReplicaDetails.Followed(0, 0), 0, List.of(), new BitSet(), List.of(), new BitSet(), -1,
+                false);
         var out = new ByteWriter(32);
         out.writeBytes(record(8, 0));
         out.writeBytes(details.encode());

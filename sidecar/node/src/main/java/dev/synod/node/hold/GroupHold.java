@@ -317,10 +317,6 @@ final class GroupHold extends Hold implements GroupOwner {
                     "the group %s has %s replicas, which is the limit; use fewer replicas, or several groups"
                             .formatted(name, GroupSettings.REPLICAS_MAX)),
                     "GROUP_FULL");
-            case Ending.Failed failed when failed.error().code().equals("UNIMPLEMENTED") ->
-                    end(Status.UNIMPLEMENTED.withDescription(
-                            "groups need members of release 0.8.0 or later; upgrade the cluster"),
-                            "UNIMPLEMENTED");
             case Ending.Failed failed ->
                     end(exception(failed.error()).getStatus(), reason(exception(failed.error())));
         }

@@ -62,9 +62,7 @@ public final class GroupMessages {
             if (details.backoffNanos() > 0) {
                 message.setCrashBackoff(Durations.fromNanos(details.backoffNanos()));
             }
-            if (details.appendix() != null) {
-                details.appendix().recovered().stream().forEach(message::addRecoveredShards);
-            }
+            details.recovered().stream().forEach(message::addRecoveredShards);
         }
         replica.held().stream().forEach(message::addShards);
         replica.awaited().stream().forEach(message::addAwaitedShards);

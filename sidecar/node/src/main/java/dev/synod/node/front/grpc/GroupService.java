@@ -9,7 +9,6 @@ import dev.synod.coordination.v1.ListGroupsResponse;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
 import dev.synod.member.Consistency;
-import dev.synod.member.Member;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
@@ -18,7 +17,6 @@ import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Copies;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
-import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -27,9 +25,6 @@ import java.time.Duration;
 final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     /** A page ends after the group that exceeds this size, which also limits the time to build it. */
     private static final int PAGE_BYTES = 32 << 10;
-
-    /** The first release with groups is the first one that supports this level. */
-    private static final int GROUPS_LEVEL = 6;
 
     private final Coordinator coordinator;
     private final UnaryCalls calls;
@@ -97,24 +92,9 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
             String name = fields.name(fields.namespace(request.getNamespace()), "name", request.getName());
             Duration bookmarks = fields.duration("bookmark_interval", request.getBookmarkInterval());
             fields.check();
-            refuseIfAMemberIsTooOld();
             return new Watch.Plan<>(new WatchTarget.OfGroup(name),
                     new GroupWords(name, request.getName(), views), fields, bookmarks);
         });
-    }
-
-    /**
-     * An old member checks the rights for the locks and keys of a group as for any others. If the agent of a
-     * replica moved there, it could not release them, and would have to end the session with all its holds.
-     * Each join begins with a watch, and agents of all releases understand this refusal.
-     */
-    private void refuseIfAMemberIsTooOld() {
-        Member member = coordinator.member();
-        if (member != null && member.hasPeerBelow(GROUPS_LEVEL)) {
-            throw Status.UNIMPLEMENTED
-                    .withDescription("groups need members of release 0.8.0 or later; upgrade the cluster")
-                    .asRuntimeException();
-        }
     }
 
     /** The messages of a watch of one group. The watches that became due together share one. */
