@@ -58,12 +58,6 @@ public enum Control {
     }
 
     private void checkAllowed(JobRecord record) throws InvalidJobException {
-        if (record.isOfOldSidecar()) {
-            throw new InvalidJobException("""
-                    a sidecar of release 0.4.0 wrote its record last, for the client %s, and cannot trigger, \
-                    pause or stop; upgrade the sidecars of all its replicas, and start one of them"""
-                    .formatted(record.writer()));
-        }
         Requests asked = record.requests();
         if (this == TRIGGER && asked.isPaused()) {
             throw new InvalidJobException("%s has paused it; resume it first".formatted(asked.pausedBy()));

@@ -321,7 +321,7 @@ public final class JobClaim {
                 ? record.planned(client)
                 : record.ended(client, outcome, signal, durationMillis).restoring(waited);
         // Otherwise clients with different settings would overwrite each other at each poll.
-        boolean canWait = phase == Phase.READING && isPoll && record.exists() && !record.isOfOldSidecar()
+        boolean canWait = phase == Phase.READING && isPoll && record.exists()
                 && wanted.runs().equals(record.runs()) && wanted.requests().equals(record.requests());
         boolean hasNoRun =
                 outcome == null && !isUncertain && (token == 0 || record.runningWith(token) == null);

@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param next the first planned time above the mark, so that readers need not evaluate the schedule. For a
  *     deleted job, the time until which the record stays at least
  * @param runs the newest first; only that one can be running
- * @param isOfOldSidecar whether a sidecar of release 0.4.0 has written it
  * @param refusal the last one, until a later run has ended
  */
 public record JobRecord(JobSettings.Stored settings, String writer, long mark, long next, List<Run> runs,
-        Requests requests, boolean isOfOldSidecar, Refusal refusal) {
+        Requests requests, Refusal refusal) {
     /**
      * The key of a record is this prefix and the name of its job. The underscore keeps an access rule for a
      * prefix such as {@code s} from covering the records of all teams.
@@ -120,7 +119,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
 
     static JobRecord withoutJob(long catchUpSeconds, long mark, long until) {
         return new JobRecord(new JobSettings.Stored("", "", catchUpSeconds, 0, 0, 0), "", mark, until,
-                List.of(), Requests.NONE, false, Refusal.NONE);
+                List.of(), Requests.NONE, Refusal.NONE);
     }
 
     /** Reads a stored record; null if the text is none. */
@@ -139,11 +138,11 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
     }
 
     JobRecord with(Requests asked, List<Run> all) {
-        return new JobRecord(settings, writer, mark, next, all, asked, isOfOldSidecar, refusal);
+        return new JobRecord(settings, writer, mark, next, all, asked, refusal);
     }
 
     private JobRecord with(Refusal other) {
-        return new JobRecord(settings, writer, mark, next, runs, requests, isOfOldSidecar, other);
+        return new JobRecord(settings, writer, mark, next, runs, requests, other);
     }
 
     /** The run that has not ended, if it has this token. */
@@ -207,7 +206,7 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         return wanted.equals(this)
                 ? this
                 : new JobRecord(wanted.settings, client.identity, wanted.mark, wanted.next, wanted.runs,
-                        wanted.requests, false, refusal);
+                        wanted.requests, refusal);
     }
 
     /** When the newest run is repeated, by the stored settings. It is 0 if that will not happen. */
@@ -274,8 +273,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         }
         boolean hasRaisedMark = run.attempt() == 1 && (trigger == null || run.lastMissed() != 0);
         return hasRaisedMark
-                ? new JobRecord(settings, writer, run.planned() - 1, run.planned(), rest, asked, false, why)
-                : new JobRecord(settings, writer, mark, next, rest, asked, isOfOldSidecar, why);
+                ? new JobRecord(settings, writer, run.planned() - 1, run.planned(), rest, asked, why)
+                : new JobRecord(settings, writer, mark, next, rest, asked, why);
     }
 
     /** This record, in which a trigger that was given back asks for its past time again. */
@@ -365,8 +364,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         Trigger trigger = requests.trigger();
         if (trigger != null && trigger.isForPastTime() && !refusal.exists()) {
             return """
-                    no replica has taken the trigger for a past time; that needs a sidecar of release 0.7.0 \
-                    or later, and with --once a start at which nothing else is due""";
+                    no replica has taken the trigger for a past time; with --once, that needs a start at \
+                    which nothing else is due""";
         }
         return "no replica has taken the run that is due" + (refusal.exists() ? "; " + refusal.text : "");
     }

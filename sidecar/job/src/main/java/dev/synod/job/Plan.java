@@ -53,9 +53,8 @@ final class Plan {
         }
         return keptNext == 0
                 ? new JobRecord(client.settings().stored, writer, mark, schedule.next(mark), runs, requests,
-                        false, before.refusal())
-                : new JobRecord(before.settings(), writer, mark, keptNext, runs, requests, false,
-                        before.refusal());
+                        before.refusal())
+                : new JobRecord(before.settings(), writer, mark, keptNext, runs, requests, before.refusal());
     }
 
     private void skipPause() {

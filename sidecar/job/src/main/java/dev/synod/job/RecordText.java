@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
  * format, the second has the job, and each further one has a run. A later release may append fields to a
  * line. Clients can write any value under the key, so every number is checked.
  *
- * <p>Release 0.4.0 reads only version 1, and drops the fields that it does not know. So a record has version
- * 2 while it has a request that such a sidecar would ignore. Both versions have the same fields.
+ * <p>This build writes version 2. Version 1 has the same fields, or only the first ones if release 0.4.0 has
+ * stored it.
  *
- * <p>A trigger for a past time waits with the id 0, which means no trigger to releases 0.5.0 and 0.6.0, and
- * has {@code past=ID,TIME} at the end of the line. If they saw it, they could merge it with a time that is
- * due. A third version would end their clients, and lose the outcome of a current run.
+ * <p>Two oddities remain because release 0.10.0 reads the same columns. A run has its outcome twice, and the
+ * first one counts only in a short line. A trigger for a past time waits with the id 0, and has
+ * {@code past=ID,TIME} at the end of the line.
  */
 final class RecordText {
-    private static final String FORMAT = "synod-job 1";
-    private static final String FORMAT_WITH_REQUESTS = "synod-job 2";
+    private static final String FIRST_FORMAT = "synod-job 1";
+    private static final String FORMAT = "synod-job 2";
     /** The numbers of fields in a line: those of releases 0.4.0 and 0.5.0. Others are optional. */
     private static final int OLD_JOB_FIELDS = 7;
     private static final int JOB_FIELDS = 15;
@@ -43,30 +43,27 @@ final class RecordText {
 
     static String of(JobRecord record) {
         Requests asked = record.requests();
-        boolean isStopping = record.isRunning() && record.runs().getFirst().details().isStopped();
-        var text =
-                new StringBuilder(asked.equals(Requests.NONE) && !isStopping ? FORMAT : FORMAT_WITH_REQUESTS);
+        var text = new StringBuilder(FORMAT);
         JobSettings.Stored settings = record.settings();
         Trigger waiting = Objects.requireNonNullElse(asked.trigger(), NO_TRIGGER);
-        line(text, record.isOfOldSidecar() ? OLD_JOB_FIELDS : JOB_FIELDS, settings.schedule(),
-                settings.zone(),
-                settings.catchUpSeconds(), settings.attempts(), record.writer(), record.mark(), record.next(),
+        line(text, settings.schedule(), settings.zone(), settings.catchUpSeconds(), settings.attempts(),
+                record.writer(), record.mark(), record.next(),
                 settings.timeLimitMillis(), settings.retries(), asked.paused(), asked.pausedBy(),
                 asked.resumed(), waiting.isForPastTime() ? 0 : waiting.id(), waiting.seconds(), waiting.by());
-        if (record.refusal().exists() && !record.isOfOldSidecar()) {
+        if (record.refusal().exists()) {
             text.append('\t').append(REFUSAL).append(record.refusal().text());
         }
         if (waiting.isForPastTime()) {
             text.append('\t').append(PAST).append(waiting.id()).append(',').append(waiting.pastTime());
         }
-        if (record.refusal().seconds() != 0 && !record.isOfOldSidecar()) {
+        if (record.refusal().seconds() != 0) {
             text.append('\t').append(REFUSED).append(record.refusal().seconds());
         }
         for (Run run : record.runs()) {
             Details more = run.details();
             Trigger trigger = Objects.requireNonNullElse(more.trigger(), NO_TRIGGER);
-            line(text, record.isOfOldSidecar() ? OLD_RUN_FIELDS : RUN_FIELDS, oldOutcome(run), run.planned(),
-                    run.lastMissed(), run.attempt(), run.token(), run.startedMillis(), run.durationMillis(),
+            line(text, run.outcome(), run.planned(), run.lastMissed(), run.attempt(), run.token(),
+                    run.startedMillis(), run.durationMillis(),
                     run.identity(), run.outcome(), trigger.id(), trigger.by(), more.losses(), more.failures(),
                     more.retryMillis(), more.isStopped() ? 1 : 0, more.error());
             if (more.stop() == Run.Stop.FORCED) {
@@ -76,18 +73,8 @@ final class RecordText {
         return text.toString();
     }
 
-    /** An outcome that release 0.4.0 knows, and for which it repeats no stopped run. */
-    private static Outcome oldOutcome(Run run) {
-        return switch (run.outcome()) {
-            case STOPPED -> Outcome.FAILED;
-            case LOST -> run.details().isStopped() ? Outcome.FAILED : Outcome.LOST;
-            case SKIPPED -> Outcome.MISSED;
-            default -> run.outcome();
-        };
-    }
-
-    private static void line(StringBuilder text, int count, Object... fields) {
-        for (int i = 0; i < count; i++) {
+    private static void line(StringBuilder text, Object... fields) {
+        for (int i = 0; i < fields.length; i++) {
             text.append(i == 0 ? '\n' : '\t')
                     .append(fields[i].toString().replace('\t', ' ').replace('\n', ' '));
         }
@@ -108,8 +95,8 @@ final class RecordText {
     }
 
     static @Nullable JobRecord parse(String text) {
-        boolean hasRequests = text.startsWith(FORMAT_WITH_REQUESTS + '\n');
-        if (text.length() > LENGTH_MAX || !hasRequests && !text.startsWith(FORMAT + '\n')) {
+        boolean isFirstFormat = text.startsWith(FIRST_FORMAT + '\n');
+        if (text.length() > LENGTH_MAX || !isFirstFormat && !text.startsWith(FORMAT + '\n')) {
             return null;
         }
         String[] lines = text.split("\n", -1);
@@ -118,7 +105,7 @@ final class RecordText {
             for (int i = 2; i < Math.min(lines.length, 2 + JobRecord.RUNS_MAX); i++) {
                 runs.add(run(fields(lines[i], OLD_RUN_FIELDS)));
             }
-            String[] job = fields(lines[1], hasRequests ? JOB_FIELDS : OLD_JOB_FIELDS);
+            String[] job = fields(lines[1], isFirstFormat ? OLD_JOB_FIELDS : JOB_FIELDS);
             boolean isOld = job.length < JOB_FIELDS;
             var settings = new JobSettings.Stored(job[0], job[1], number(job[2], SECONDS_MAX), count(job[3]),
                     isOld ? 0 : number(job[7], MILLIS_MAX), isOld ? 0 : count(job[8]));
@@ -129,7 +116,7 @@ final class RecordText {
             var refusal =
                     new Refusal(optional(job, REFUSAL, ""), number(optional(job, REFUSED, "0"), SECONDS_MAX));
             return new JobRecord(settings, job[4], number(job[5], SECONDS_MAX), number(job[6], SECONDS_MAX),
-                    runs, asked, isOld, refusal);
+                    runs, asked, refusal);
         } catch (IllegalArgumentException e) {
             return null; // a client has written another value
         }

@@ -64,7 +64,7 @@ public final class RestoredJobs {
         }
         // The mark covers all schedules, because clients may have got another one after the backup.
         return new JobRecord(old.settings(), old.writer(), Math.max(old.mark(), nowSeconds), next, runs,
-                old.requests().with(null), false, old.refusal());
+                old.requests().with(null), old.refusal());
     }
 
     /** The stored settings do not decide this, because a client with more attempts may come. */

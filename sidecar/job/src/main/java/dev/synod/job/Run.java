@@ -38,7 +38,7 @@ public record Run(Outcome outcome, long planned, long lastMissed, int attempt, l
     }
 
     /**
-     * What release 0.4.0 does not store.
+     * The cause of a run, its failures, and its stop.
      *
      * @param trigger null for a planned time
      * @param losses the lost runs of this time or trigger so far, without those of a graceful stop

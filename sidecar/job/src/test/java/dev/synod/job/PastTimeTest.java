@@ -206,7 +206,7 @@ final class PastTimeTest {
     }
 
     @Test
-    void earlierReleasesReadTheRecordAsIfItHadNoTrigger() throws InvalidJobException {
+    void theTriggerIsStoredAtTheEndOfTheLineOfTheJob() throws InvalidJobException {
         JobRecord before = job.record();
         String past = "\tpast=%s,1893369600".formatted(job.value.revision());
 
@@ -214,6 +214,6 @@ final class PastTimeTest {
 
         assertThat(job.value.text()).startsWith("synod-job 2\n").endsWith("\t0\t1893456010\tann" + past);
         assertThat(JobRecord.parse(job.value.text().replace(past, ""))).isEqualTo(before);
-        assertThat(job.record().problem(job.now + 10)).contains("release 0.7.0");
+        assertThat(job.record().problem(job.now + 10)).contains("the trigger for a past time");
     }
 }

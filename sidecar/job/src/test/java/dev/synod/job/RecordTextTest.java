@@ -6,7 +6,6 @@ import static dev.synod.job.Run.Outcome.STOPPED;
 import static dev.synod.job.Run.Outcome.SUCCEEDED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.job.JobRecord.Refusal;
 import dev.synod.job.JobRecord.Requests;
@@ -36,32 +35,33 @@ final class RecordTextTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void aRecordHasVersion2OnlyWithRequestsAndIsReadAlsoWithFurtherFields(int version) throws IOException {
+    void eachVersionIsReadAlsoWithFurtherFields(int version) throws IOException {
         var record = new JobRecord(new JobSettings.Stored("@daily", "UTC", 3_600, 2, 60_000, 3), "web-1",
                 86_400, 172_800, RUNS,
                 version == 1 ? Requests.NONE : new Requests(86_700, "bob", 0, new Trigger(23, 86_600, "ann")),
-                false, Refusal.NONE);
+                Refusal.NONE);
         try (InputStream file = getClass().getResourceAsStream("/records/version-" + version + ".txt")) {
             String golden = new String(Objects.requireNonNull(file).readAllBytes(), UTF_8);
 
-            assertThat(record.text()).isEqualTo(golden);
+            assertThat(JobRecord.parse(golden)).isEqualTo(record);
             assertThat(JobRecord.parse(golden.replaceAll("(?m)(\t.*)$", "$1\tmore"))).isEqualTo(record);
         }
     }
 
     @Test
-    void aRecordOfAnOldSidecarIsNotControlledUntilANewOneHasWrittenIt() throws InvalidJobException {
+    void aShortRecordIsControlledAndContinuedInTheCurrentForm() throws InvalidJobException {
         var job = new Replicas();
         job.store(OLD);
-        assertThat(job.record().text()).isEqualTo(OLD);
-        assertThatThrownBy(() -> job.control(Control.PAUSE)).hasMessageContaining("0.4.0");
+        assertThat(job.control(Control.PAUSE)).isTrue();
+        assertThat(job.value.text()).startsWith("synod-job 2\n");
+        assertThat(job.record().requests().isPaused()).isTrue();
+        job.store(OLD);
 
         job.add(Replicas.settings("@hourly", 3_600, 2)).loop();
         job.pass(1);
 
         assertThat(job.starts).map(Run::attempt).containsExactly(2);
-        assertThat(job.value.text()).startsWith("synod-job 1\n");
-        assertThat(job.control(Control.PAUSE)).isTrue();
+        assertThat(job.value.text()).startsWith("synod-job 2\n");
     }
 
     @Test
@@ -76,7 +76,6 @@ final class RecordTextTest {
                 Collections.nCopies(10, run),
                 new Requests(Replicas.START, "p".repeat(100), Replicas.START,
                         new Trigger(trigger.id(), trigger.seconds(), trigger.by(), Replicas.START)),
-                false,
                 new Refusal("r".repeat(300), Replicas.START));
 
         assertThat(JobRecord.parse(record.text())).isEqualTo(record);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build reads the records that earlier releases wrote, and writes records that they can read. */
+/** This build reads the records that earlier releases wrote, and writes the same columns. */
 final class ReleasedRecordsTest {
     private static final long FIRST = 1_767_236_400;
     private static final long DAY = 86_400;
@@ -103,12 +103,18 @@ final class ReleasedRecordsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"9220f511", "53940700", "7e443b3d", "e93c0fa3", "4c9633d1"})
-    void aRecordIsWrittenWithTheSameLinesAndAtMostFurtherFields(String commit) throws IOException {
+    void aRecordIsWrittenWithTheSameContentAndColumns(String commit) throws IOException {
         assertThat(texts(commit)).hasSize(3).allSatisfy(text -> {
-            List<String> written = parse(text).text().lines().toList();
-            assertThat(text).startsWith(written.getFirst() + "\n");
-            assertThat(written).zipSatisfy(text.lines().toList(),
+            String written = parse(text).text();
+            assertThat(parse(written)).isEqualTo(parse(text));
+            assertThat(written).startsWith("synod-job 2\n");
+            assertThat(columns(written)).zipSatisfy(columns(text),
                     (line, released) -> assertThat(line + "\t").startsWith(released + "\t"));
         });
+    }
+
+    /** The lines after the version, without the first copy of an outcome. */
+    private static List<String> columns(String text) {
+        return text.lines().skip(1).map(line -> line.replaceFirst("^[A-Z]+\t", "")).toList();
     }
 }
