@@ -52,7 +52,7 @@ def test_a_crowd_shares_one_watch_and_leaves_no_listener(synod):
 
     with Client() as router:
         assert len({owner.moved for owner in asyncio.run(main(router))}) == 4
-        assert not router._session().locators["rooms"].changes.listeners
+        assert not router._session().searches["rooms"].listeners
         assert watchers() == 1
     until(lambda: not watchers())
 

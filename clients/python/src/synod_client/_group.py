@@ -11,7 +11,7 @@ from ._arguments import SHARDS_MAX, is_seconds, require
 from ._calls import Calls
 from ._decorator import Function
 from ._errors import ProcessBound
-from ._locator import Locator, Owner, Search
+from ._locator import Locator, Locators, Owner, Search
 from ._membership import Membership, Shard
 from ._sidecar import Message
 from ._view import GroupView, Replica, checksum_of, owners_of, to_view
@@ -147,7 +147,8 @@ class Group(ProcessBound):
         require(allowed, f"wait is {wait!r:.80}; use seconds, or None for the timeout of the client")
         require(type(local_only) is bool, f"local_only is {local_only!r:.80}; use True or False")
         session = self._client._session()
-        locator = session.locators.get(self.name) or session.locators.setdefault(
+        locators = session.part(Locators)
+        locator = locators.get(self.name) or locators.setdefault(
             self.name, Locator(session, self.name, self._client._path("observe-group", self.name))
         )
         return Search(locator, checksum_of(key), session.sidecar.timeout if wait is None else wait, local_only)

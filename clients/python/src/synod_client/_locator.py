@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import closing
 
 from ._errors import LocateTimeout, ProcessBound, SynodError, closed, forked, is_temporary
-from ._membership import Shard
+from ._membership import Memberships, Shard
 from ._session import Session
 from ._sidecar import Message
 from ._view import GroupView, Replica, to_view
@@ -90,7 +90,8 @@ class Locator:
 
     def __init__(self, session: Session, name: str, path: str) -> None:
         self._session, self._name, self._path = session, name, path
-        self.changes = Changes()
+        self._memberships = session.part(Memberships)
+        self.changes = session.searches.setdefault(name, Changes())
         self._starts = itertools.count()
         self._is_watching = False
         # Set by the thread:
@@ -103,7 +104,7 @@ class Locator:
             raise forked()
         if self._session.closed:
             raise closed()
-        if (membership := self._session.groups.get(self._name)) and (shard := membership.serving(checksum)):
+        if (membership := self._memberships.get(self._name)) and (shard := membership.serving(checksum)):
             return shard
         if local_only:
             return None
@@ -119,7 +120,7 @@ class Locator:
         start = f"The key was not located in the group {self._name!r} within {round(wait, 3):g} s"
         if local_only:
             why = "its shard does not run in this process. Let the sender locate it again."
-            if self._name not in self._session.groups:
+            if self._name not in self._memberships:
                 why = "this client has not joined the group. Call run() or each() on the same client."
             return LocateTimeout(f"{start}: {why}", "NOT_LOCAL")
         if (obstacle := self._obstacle) or not self._known[0].left():
@@ -143,7 +144,7 @@ class Locator:
         session, number = self._session, replica.id.partition("-")[0]
         if number == session.number() or (number, replica.value) in session.joins:
             return True
-        own = session.groups.get(self._name)
+        own = self._memberships.get(self._name)
         return bool(own and own.value and (replica.identity, replica.value) == (session.identity, own.value))
 
     # For the thread that follows the group.
@@ -193,6 +194,10 @@ class Locator:
                 owners[number] = Owner(replica, kept.get(number) or _Moved(trust, self.changes))
         self._known = trust, owners
         self.changes.notify()
+
+
+class Locators(dict[str, Locator]):
+    """The locators of a session, by group."""
 
 
 class Search:

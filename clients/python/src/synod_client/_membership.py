@@ -127,14 +127,14 @@ class Membership:
     def start(self) -> None:
         if self._session.stopping:
             raise closed()
-        if self._session.groups.setdefault(self._name, self) is not self:
+        if self._session.part(Memberships).setdefault(self._name, self) is not self:
             raise RuntimeError(
                 f"This client is already in the group {self._name!r}. Leave first, or use another Client."
             )
         try:
             start_thread("synod-group", self._run)
         except RuntimeError:  # the process can have no further thread
-            del self._session.groups[self._name]
+            del self._session.part(Memberships)[self._name]
             self._left = True
             raise
         handle_termination()
@@ -170,8 +170,8 @@ class Membership:
 
     def _offer(self, shard: Shard) -> None:
         shard._has_begun = True
-        if locator := self._session.locators.get(self._name):
-            locator.changes.notify()
+        if searches := self._session.searches.get(self._name):
+            searches.notify()
 
     def _answer(self, refusal: SynodError | None) -> bool:
         """Returns whether this is the answer that counts."""
@@ -199,7 +199,7 @@ class Membership:
                 self._serve()
             self._await_blocks()
         finally:
-            del self._session.groups[self._name]
+            del self._session.part(Memberships)[self._name]
             self._left = True
             self.changes.notify()
 
@@ -297,3 +297,7 @@ class Membership:
             self._session.update(claim)
         for claim in claims:
             claim.changes.wait(partial(self._session.until_stopped, claim))
+
+
+class Memberships(dict[str, Membership]):
+    """The replicas of a session, by group. It has at most one in each."""

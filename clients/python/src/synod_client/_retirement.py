@@ -3,24 +3,34 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ._claim import Claim
 from ._errors import BUSY, SynodError, from_sidecar, is_temporary
-from ._sidecar import RETRY_SECONDS, SILENCE_SECONDS
+from ._sidecar import RETRY_SECONDS, SILENCE_SECONDS, Sidecar
 from ._stream import Stream
 from ._waiting import Changes, now
 
-if TYPE_CHECKING:
-    from ._session import Session
-
 _KEPT_TOKENS_MAX = 1024
+
+
+class StreamOwner(Protocol):
+    """What a retirement needs of the `Session` that has given the stream up."""
+
+    sidecar: Sidecar
+    ttl: float
+    ping_seconds: float
+
+    def inherited(self) -> bool: ...
+    def awaits_cluster(self) -> bool: ...
+    def until_idle(self, claim: Claim) -> float: ...
+    def until_bound_again(self, claim: Claim, lost: float) -> float: ...
 
 
 class Retirement:
     """Runs on its own thread. Under gevent that survives a fork, so it calls inherited() after each wait."""
 
-    def __init__(self, session: Session, stream: Stream) -> None:
+    def __init__(self, session: StreamOwner, stream: Stream) -> None:
         self._session, self._stream = session, stream
         self._given_up = now()
         self._working = [claim for claim in stream.claims.values() if claim.granted and not claim.dropped]

@@ -17,7 +17,7 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any, TypeVar
 
 from ._claim import Claim, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
@@ -29,10 +29,6 @@ from ._stuck import SignalledWork
 from ._turns import Turns
 from ._waiting import Changes, now, start_thread
 
-if TYPE_CHECKING:
-    from ._locator import Locator
-    from ._membership import Membership
-
 # Further claims wait in the client, so that a crowd at one lock leaves space for other locks.
 _WAITERS_PER_NAME_MAX = 8
 # How long the answer of the sidecar may take after the limit of a wait, or after the last block of a closed client.
@@ -42,6 +38,7 @@ _OPEN_SECONDS = 30
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
+_Part = TypeVar("_Part")
 
 
 class Session:
@@ -53,10 +50,10 @@ class Session:
         self.orphaned = False  # its client is gone, so it ends when it has no claims
         self.changes = Changes()
         self.successors: list[Session] = []  # the first one replaces this session in a forked child
-        self.groups: dict[str, Membership] = {}  # it has at most one replica in each
         self.joins: deque[tuple[str, bytes]] = deque(maxlen=256)  # the `number` and the value of its latest replicas
-        self.locators: dict[str, Locator] = {}
+        self.searches: dict[str, Changes] = {}  # by group: wakes the calls that locate a key
         self.turns = Turns()
+        self._parts: dict[type, Any] = {}
         self._executor: ThreadPoolExecutor | None = None
         self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
         self._pid = os.getpid()
@@ -93,6 +90,11 @@ class Session:
     def number(self) -> str:
         """The number of the current session in the cluster, with which the ids of its replicas begin."""
         return str(stream.number) if (stream := self._stream) else ""
+
+    def part(self, kind: type[_Part]) -> _Part:
+        """Its only instance of a class, in which a higher floor keeps its state for this session."""
+        part: _Part = self._parts.setdefault(kind, kind())
+        return part
 
     def executor(self) -> ThreadPoolExecutor:
         """Runs the calls of asyncio. In an outage, they would fill the default executor of the application."""
@@ -239,7 +241,7 @@ class Session:
             claim.end(closed())
         for claim in claims if force else ():
             claim.forced = True
-        for changes in [each.changes for each in claims] + [each.changes for each in self.locators.copy().values()]:
+        for changes in [each.changes for each in claims] + list(self.searches.copy().values()):
             changes.notify()
         self._changed.extend(claims if force else ())
         self._wake()
