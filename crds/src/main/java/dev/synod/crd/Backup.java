@@ -121,12 +121,6 @@ public record Backup(
                     max = 512) @Pattern("^http://[^ @$/]+:[0-9]+$") @Nullable String proxy) {
         private static final String REGION = "us-east-1";
 
-        /** A bucket with the fields of release 0.3.0. */
-        public S3(String bucket, @Nullable String prefix, @Nullable String endpoint, @Nullable String region,
-                @Nullable String credentialsSecret, @Nullable String caConfigMap) {
-            this(bucket, prefix, endpoint, region, credentialsSecret, caConfigMap, null, null, null);
-        }
-
         public S3(String bucket, @Nullable String prefix, @Nullable String endpoint, @Nullable String region,
                 @Nullable String credentialsSecret, @Nullable String caConfigMap,
                 @Nullable Boolean virtualHosted, @Nullable String kmsKey, @Nullable String proxy) {

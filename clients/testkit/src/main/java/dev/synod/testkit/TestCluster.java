@@ -340,17 +340,6 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Does the same as {@link #repair}.
-     *
-     * @deprecated use {@link #repair}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester") // the test kit does not depend on Error Prone's annotations
-    public void mend() {
-        repair();
-    }
-
-    /**
      * Ends a session as if it had not been renewed for its TTL. Everything that it owns is released, and its
      * application is notified that it is EXPIRED. Returns when the cluster has decided this.
      *
