@@ -33,7 +33,7 @@ func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64)
 		w, position, cluster := &watcher{client: c, name: prefix}, fromRevision, ""
 		var gap error
 		apply := func(message *pb.WatchValuesResponse) bool {
-			id := message.GetCreated().GetClusterId() // empty in later messages, and from older sidecars
+			id := message.GetCreated().GetClusterId() // empty in later messages
 			if cluster = cmp.Or(cluster, id); id != "" && id != cluster {
 				gap = &Error{Code: codes.OutOfRange, Reason: "REVISION_COMPACTED", cause: ErrRevisionCompacted,
 					Message: "the cluster was created again, and has another history; read the current values, and continue from there"}

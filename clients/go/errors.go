@@ -129,7 +129,8 @@ func (c *Client) failure(ctx context.Context, err error) *Error {
 		return &Error{Code: s.Code(), Reason: "REQUEST_TOO_LARGE",
 			Message: "the message is too large; use a value of at most 1 MiB: " + s.Message()}
 	case s.Code() == codes.Unimplemented:
-		return c.tooOld("this client", "0.3.0")
+		return &Error{Code: s.Code(), Reason: "UNIMPLEMENTED", Message: fmt.Sprintf(
+			"the sidecar at %s does not support this request; check the port, and the version of Synod", c.endpoint)}
 	case s.Code() == codes.Internal:
 		return &Error{Code: s.Code(), Reason: "INTERNAL", Message: "gRPC could not make the call: " + s.Message()}
 	case c.reached.Load():
@@ -169,11 +170,6 @@ func closed() *Error { return closedPart("client") }
 func closedPart(kind string) *Error {
 	return &Error{Code: codes.Canceled, Reason: "CLOSED", cause: ErrClosed,
 		Message: "the " + kind + " is closed; create another one"}
-}
-
-func (c *Client) tooOld(feature, release string) *Error {
-	return &Error{Code: codes.Unimplemented, Reason: "UNIMPLEMENTED",
-		Message: fmt.Sprintf("the sidecar at %s is too old for %s; upgrade it to %s or later", c.endpoint, feature, release)}
 }
 
 func (c *Client) silent() *Error {

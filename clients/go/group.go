@@ -78,7 +78,7 @@ func (c *Client) Group(name string, options ...GroupOption) *Group {
 // When the context ends or the client is closed, the replica leaves: each shard moves to another replica when its
 // work has returned. After [ShardsFinishWithin], the holds of the remaining shards end too, and Run waits for their
 // work for at most one TTL. It then returns nil, but no shard moves while its work runs. Run returns an error if the
-// first join is invalid or not allowed, or if the sidecar is too old.
+// first join is invalid or not allowed.
 func (g *Group) Run(ctx context.Context, work func(context.Context, *Shard) error) error {
 	if g.shards == 0 || work == nil {
 		return invalid("the group %s has no shards or no work; set Shards and pass a function, or call Join", g.name)

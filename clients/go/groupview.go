@@ -3,7 +3,6 @@ package synod
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"reflect"
@@ -77,9 +76,6 @@ func (g *Group) View(ctx context.Context) (GroupView, error) {
 	c := g.client
 	response, err := read(ctx, c, pb.NewGroupServiceClient(c.conn).GetGroup,
 		&pb.GetGroupRequest{Namespace: c.namespace, Name: g.name})
-	if failure := (*Error)(nil); errors.As(err, &failure) && failure.Reason == "UNIMPLEMENTED" {
-		err = c.tooOld("groups", "0.8.0")
-	}
 	return viewOf(response.GetGroup()), err
 }
 

@@ -74,7 +74,7 @@ func (r *Run) MarkFinished() { r.session.locked(func() { r.finished = true }) }
 // [Run.MarkFinished] and returns nil. An error is logged, and the job continues.
 //
 // RunJob returns nil when the context ends or the client is closed. It returns an error if the job is invalid or
-// not allowed, or if the sidecar is too old.
+// not allowed.
 func (c *Client) RunJob(ctx context.Context, name, schedule string, work func(context.Context, *Run) error,
 	options ...JobOption) error {
 	request, err := jobRequest(name, schedule, work, options)

@@ -26,7 +26,6 @@ type script struct {
 	pb.UnimplementedHoldServiceServer
 	pb.UnimplementedSessionServiceServer
 	t        *testing.T
-	hasJobs  bool // and groups
 	requests chan *pb.HoldRequest
 	pings    atomic.Int64
 	mu       sync.Mutex
@@ -39,9 +38,9 @@ type script struct {
 	closed  chan int64 // the keys of the sessions that were closed
 }
 
-func startScript(t *testing.T, hasJobs bool, options ...synod.Option) (*script, *synod.Client) {
+func startScript(t *testing.T, options ...synod.Option) (*script, *synod.Client) {
 	t.Parallel()
-	s, server := &script{t: t, hasJobs: hasJobs, requests: make(chan *pb.HoldRequest, 16)}, grpc.NewServer()
+	s, server := &script{t: t, requests: make(chan *pb.HoldRequest, 16)}, grpc.NewServer()
 	s.stuck, s.resumes = make(chan *pb.ReportStuckWorkRequest, 16), make(chan *pb.HoldRequest_Open, 16)
 	s.closed = make(chan int64, 16)
 	pb.RegisterHoldServiceServer(server, s)
@@ -71,7 +70,7 @@ func (s *script) Hold(stream pb.HoldService_HoldServer) error {
 			s.stream = stream
 			s.mu.Unlock()
 			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{
-				Jobs: s.hasJobs, Groups: s.hasJobs, LockSets: true, SessionId: scriptKey, Secret: []byte(scriptSecret)}}})
+				SessionId: scriptKey, Secret: []byte(scriptSecret)}}})
 		case request.GetPing() != nil:
 			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
 			s.send(&pb.HoldResponse{Message: &pb.HoldResponse_Pong_{Pong: pong}})
@@ -179,7 +178,7 @@ func TestADueRunStartsOnceAndABadScheduleFails(t *testing.T) {
 }
 
 func TestAFailedRunIsRecordedAndTheJobContinues(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	job := goJob(ctx, c, func(ctx context.Context, r *synod.Run) error {
@@ -199,7 +198,7 @@ func TestAFailedRunIsRecordedAndTheJobContinues(t *testing.T) {
 }
 
 func TestARunThatPanicsHasFailed(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	job := inGoroutine(func() (err error) {
 		defer func() { err, _ = recover().(error) }()
 		return c.RunJob(t.Context(), "report", "@daily", func(context.Context, *synod.Run) error { panic(net.ErrClosed) })
@@ -208,15 +207,8 @@ func TestARunThatPanicsHasFailed(t *testing.T) {
 	is(t, <-job, net.ErrClosed)
 }
 
-func TestASidecarWithoutJobsGetsNoHold(t *testing.T) {
-	s, c := startScript(t, false)
-	if hasReason(t, <-goJob(t.Context(), c, unexpected), "UNIMPLEMENTED", "0.4.0"); len(s.requests) > 0 {
-		t.Fatalf("got %v", <-s.requests)
-	}
-}
-
 func TestAGrantThatCrossesACloseIsNotStarted(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	job := goJob(t.Context(), c, unexpected)
 	id := s.hold()
 	closed := inGoroutine(c.Close)
@@ -226,7 +218,7 @@ func TestAGrantThatCrossesACloseIsNotStarted(t *testing.T) {
 }
 
 func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	begun := make(chan struct{})
 	job := goJob(t.Context(), c, func(ctx context.Context, r *synod.Run) error {
 		close(begun)
@@ -243,7 +235,7 @@ func TestAClosingClientWaitsUntilASuccessIsStored(t *testing.T) {
 }
 
 func TestARunThatEndsAfterItsSignalIsLostUnlessItHasFinished(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	for _, each := range []struct {
 		marks          bool
 		returned, want error
@@ -265,7 +257,7 @@ func TestARunThatEndsAfterItsSignalIsLostUnlessItHasFinished(t *testing.T) {
 }
 
 func TestNoRunStartsBesideTheWorkOfOneThatWasStoppedByForce(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	w := newStubborn()
 	due := inGoroutine(func() error { return second(c.RunDue(t.Context(), "report", "@daily", w.run)) })
 	id := s.grant(s.hold(), 1)
@@ -294,13 +286,8 @@ func TestTheDefaultTimeToFinishComesFromTheEnvironment(t *testing.T) {
 	}
 }
 
-func TestASidecarWithoutJobControlGetsNoRetries(t *testing.T) {
-	_, c := startScript(t, true)
-	hasReason(t, c.RunJob(t.Context(), "report", "@daily", unexpected, synod.Retries(1)), "UNIMPLEMENTED", "0.5.0")
-}
-
 func TestARunFinishesAfterItsContextHasEndedAndItsClientIsClosed(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	begun, finish := make(chan struct{}), make(chan struct{})
 	job := inGoroutine(func() error {
@@ -323,7 +310,7 @@ func TestARunFinishesAfterItsContextHasEndedAndItsClientIsClosed(t *testing.T) {
 }
 
 func TestARunThatDoesNotFinishInTimeIsAGracefulStop(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	job := inGoroutine(func() error {
 		return c.RunJob(t.Context(), "report", "@daily", func(ctx context.Context, _ *synod.Run) error {
 			_ = c.Close()
@@ -341,7 +328,7 @@ func TestARunThatDoesNotFinishInTimeIsAGracefulStop(t *testing.T) {
 
 func TestAJobOverTheLimitOfTheSidecarIsLogged(t *testing.T) {
 	var lines logLines
-	s, c := startScript(t, true, lines.option())
+	s, c := startScript(t, lines.option())
 	goJob(t.Context(), c, unexpected)
 	s.end(s.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
 	lines.await("the job does not run")

@@ -221,9 +221,6 @@ func (l *locator) watch() {
 			err = follow(ctx, w, pb.NewGroupServiceClient(c.conn).WatchGroup, request, apply)
 		}
 		why := c.failure(ctx, err)
-		if why.Reason == "UNIMPLEMENTED" {
-			why = c.tooOld("groups", "0.8.0")
-		}
 		l.update(func() { l.obstacle = why })
 		return why
 	})

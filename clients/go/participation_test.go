@@ -71,7 +71,7 @@ func TestTheShardOfAKeyIsItsCRC32ModuloTheCount(t *testing.T) {
 }
 
 func TestOptionsBeyondTheirLimitsAreRefusedWithoutTheSidecar(t *testing.T) {
-	_, c := startScript(t, false) // it would refuse any group for another reason
+	_, c := startScript(t) // it answers no hold
 	run := func(option synod.GroupOption) error {
 		return c.Group("orders", synod.Shards(8), option).Run(t.Context(), untilSignal)
 	}
@@ -80,16 +80,13 @@ func TestOptionsBeyondTheirLimitsAreRefusedWithoutTheSidecar(t *testing.T) {
 	hasReason(t, run(synod.ReplicaValue(make([]byte, 513))), "VALUE_TOO_LARGE", "512")
 }
 
-func TestASidecarWithoutGroupsGetsNoHold(t *testing.T) {
-	s, c := startScript(t, false)
-	hasReason(t, second(c.Group("orders").Replicas(t.Context())), "UNIMPLEMENTED", "0.8.0")
-	if hasReason(t, <-goReplica(s, c, untilSignal).result, "UNIMPLEMENTED", "0.8.0"); len(s.requests) > 0 {
-		t.Fatalf("got %v", <-s.requests)
-	}
+func TestAServiceThatTheSidecarLacksEndsARead(t *testing.T) {
+	_, c := startScript(t)
+	hasReason(t, second(c.Group("orders").Replicas(t.Context())), "UNIMPLEMENTED", "does not support this request")
 }
 
 func TestMissingRightsEndOnlyTheFirstJoin(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	r := goReplica(s, c, untilSignal)
 	r.end(r.expectJoin(), "PERMISSION_DENIED", "PERMISSION_DENIED")
 	hasReason(t, <-r.result, "PERMISSION_DENIED", "")
@@ -102,7 +99,7 @@ func TestMissingRightsEndOnlyTheFirstJoin(t *testing.T) {
 }
 
 func TestTheSignalOfAMoveIsNoFailureButAnotherErrorIs(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	r := goReplica(s, c, func(ctx context.Context, shard *synod.Shard) error {
 		if <-ctx.Done(); shard.Number() == 1 {
 			return fmt.Errorf("cannot poll: %w", ctx.Err())
@@ -115,7 +112,7 @@ func TestTheSignalOfAMoveIsNoFailureButAnotherErrorIs(t *testing.T) {
 }
 
 func TestWorkCannotReleaseItsShardAndSoHideItsFailure(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	r := goReplica(s, c, func(ctx context.Context, shard *synod.Shard) error {
 		defer shard.Release()
 		<-ctx.Done()
@@ -126,7 +123,7 @@ func TestWorkCannotReleaseItsShardAndSoHideItsFailure(t *testing.T) {
 }
 
 func TestAReplicaJoinsAgainWithTheShardsThatItHasLost(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	r := goReplica(s, c, untilSignal)
 	loseAll := func(ids ...int64) {
 		for _, id := range append(ids, r.place) {
@@ -144,7 +141,7 @@ func TestAReplicaJoinsAgainWithTheShardsThatItHasLost(t *testing.T) {
 }
 
 func TestAReplicaThatIsCancelledWhileItJoinsWaitsUntilItHasLeft(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	result := inGoroutine(func() error { return c.Group("web").Join(ctx) })
 	id := s.hold()

@@ -26,7 +26,7 @@ func (fullSidecar) Hold(stream pb.HoldService_HoldServer) error {
 		response, id := &pb.HoldResponse{}, request.GetHold().GetId()
 		switch {
 		case request.GetOpen() != nil:
-			response.Message = &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{BoundKeys: true}}
+			response.Message = &pb.HoldResponse_Opened_{Opened: &pb.HoldResponse_Opened{}}
 		case request.GetPing() != nil:
 			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
 			response.Message = &pb.HoldResponse_Pong_{Pong: pong}

@@ -41,7 +41,6 @@ type session struct {
 	mu      sync.Mutex
 	number  int64
 	key     int64 // secret
-	hasJobs bool
 	outbox  []*pb.HoldRequest
 	holds   map[int64]*Hold
 	lastID  int64
@@ -51,11 +50,7 @@ type session struct {
 	renewed chan struct{}              // closed and replaced when the guarantee has grown
 	keptFor map[*Registration]struct{} // those whose keys the end of this session may delete
 
-	hasJobControl bool
-	hasGroups     bool
-	hasLockSets   bool
-	hasBoundKeys  bool
-	guarantee     guarantee
+	guarantee guarantee
 }
 
 func newSession(c *Client) *session {
@@ -130,22 +125,7 @@ func (s *session) claim(h *Hold, request *pb.HoldRequest_Hold) error {
 	if s.life.Err() != nil {
 		return context.Cause(s.life)
 	}
-	if h.isJob && !s.hasJobs {
-		return s.client.tooOld("jobs", "0.4.0")
-	}
-	if job := request.GetJob(); !s.hasJobControl && (job.GetTimeLimit() != nil || job.GetRetries() != 0) {
-		return s.client.tooOld("TimeLimit and Retries", "0.5.0")
-	}
-	if request.GetGroup() != nil && !s.hasGroups {
-		return s.client.tooOld("groups", "0.8.0")
-	}
-	if request.GetLocks() != nil && !s.hasLockSets {
-		return s.client.tooOld("sets of locks", "0.9.0")
-	}
-	if _, isKey := request.Target.(*pb.HoldRequest_Hold_Key); isKey && !s.hasBoundKeys {
-		return s.client.tooOld("Bind", "0.9.0")
-	}
-	request.JobControl = h.isJob && s.hasJobControl
+	request.JobControl = h.isJob
 	s.lastID++
 	h.id, request.Id, s.holds[s.lastID] = s.lastID, s.lastID, h
 	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: request}})

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"strings"
 	"testing"
 	"time"
 
@@ -131,16 +130,4 @@ func TestAWaitAtASilentSidecarEndsAndDropsItsHold(t *testing.T) {
 			t.Error("the hold was not dropped")
 		}
 	})
-}
-
-func TestAnOlderSidecarGetsNoSetOfLocksAndNoKey(t *testing.T) {
-	s, h := granted(t)
-	for _, request := range []*pb.HoldRequest_Hold{
-		{Target: &pb.HoldRequest_Hold_Locks{Locks: &pb.HoldRequest_LockSet{}}},
-		{Target: &pb.HoldRequest_Hold_Key{Key: "k"}},
-	} {
-		if err := s.claim(h, request); err == nil || !strings.Contains(err.Error(), "upgrade it to 0.9.0") {
-			t.Fatalf("got %v for %v, want the advice to upgrade", err, request)
-		}
-	}
 }

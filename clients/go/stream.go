@@ -40,8 +40,6 @@ func (s *session) run(token string) {
 	s.locked(func() {
 		opened := st.opened
 		s.conn, s.key, s.number, s.secret = st.conn, opened.GetSessionId(), opened.GetSessionNumber(), opened.GetSecret()
-		s.hasJobs, s.hasJobControl, s.hasGroups = opened.GetJobs(), opened.GetJobControl(), opened.GetGroups()
-		s.hasLockSets, s.hasBoundKeys = opened.GetLockSets(), opened.GetBoundKeys()
 	})
 	c.noteOutage(nil)
 	s.locked(s.ping)
@@ -69,9 +67,7 @@ func (s *session) run(token string) {
 			return
 		}
 	}
-	if s.key != 0 { // a sidecar of release 0.3.0 sends none
-		s.closeByKey()
-	}
+	s.closeByKey()
 }
 
 // connect returns a stream that has opened the session, or has resumed it. The context only limits this call.

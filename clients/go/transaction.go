@@ -97,10 +97,8 @@ func OpPutBound(key string, data []byte, to Grant) Operation {
 	if h == nil {
 		return Operation{err: invalid("OpPutBound got no hold; check the error of the call that returned it, or use OpPut")}
 	}
-	op, s := OpPut(key, data), h.session
-	if op.message.GetPut().BoundSessionId = s.key; s.key == 0 {
-		op.err = s.client.tooOld("OpPutBound", "0.4.0")
-	}
+	op := OpPut(key, data)
+	op.message.GetPut().BoundSessionId = h.session.key
 	op.err = cmp.Or(op.err, to.EnsureHeld())
 	return op
 }

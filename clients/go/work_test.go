@@ -102,7 +102,7 @@ func TestWorkThatIgnoresItsSignalIsReportedAndKeepsItsHold(t *testing.T) {
 		for _, ending := range []string{"a stop", "a close"} {
 			t.Run(kind+" after "+ending, func(t *testing.T) {
 				var log logLines
-				s, c := startScript(t, true, synod.TTL(shortTTL), log.option())
+				s, c := startScript(t, synod.TTL(shortTTL), log.option())
 				w := newStubborn()
 				inGoroutine(func() error { return each.call(t.Context(), c, w) })
 				id := s.grant(s.hold(), 1)
@@ -129,7 +129,7 @@ func TestWorkThatIgnoresItsSignalIsReportedAndKeepsItsHold(t *testing.T) {
 }
 
 func TestABlockThatIgnoresTheEndOfItsContextIsReportedAndKeepsItsLock(t *testing.T) {
-	s, c := startScript(t, true, synod.TTL(shortTTL))
+	s, c := startScript(t, synod.TTL(shortTTL))
 	w := newStubborn()
 	ctx, cancel := context.WithCancel(t.Context())
 	inGoroutine(func() error { return c.WithLock(ctx, "w", w.block) })
@@ -143,7 +143,7 @@ func TestABlockThatIgnoresTheEndOfItsContextIsReportedAndKeepsItsLock(t *testing
 }
 
 func TestAShardOutlastsTheLeaveOfItsReplicaUntilAForcedClose(t *testing.T) {
-	s, c := startScript(t, true, synod.TTL(shortTTL))
+	s, c := startScript(t, synod.TTL(shortTTL))
 	w := newStubborn()
 	defer close(w.end)
 	r := goReplica(s, c, func(ctx context.Context, _ *synod.Shard) error { return w.work(ctx) })
@@ -175,7 +175,7 @@ func TestAStoppedLeadershipIsHandedOverOneTTLAfterTheLastCheck(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, c := startScript(t, true, synod.TTL(ttl))
+			s, c := startScript(t, synod.TTL(ttl))
 			k := c.Candidate("w")
 			id := s.grant(s.hold(), 0)
 			checked := check(s, k)
@@ -207,7 +207,7 @@ func TestNoTimerEndsACheckedLeadershipAfterTheCloseOfItsClient(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log logLines
-			s, c := startScript(t, true, synod.TTL(time.Second), log.option())
+			s, c := startScript(t, synod.TTL(time.Second), log.option())
 			k := c.Candidate("w")
 			id := s.grant(s.hold(), 0)
 			end := check(s, c, k)
@@ -224,7 +224,7 @@ func TestNoTimerEndsACheckedLeadershipAfterTheCloseOfItsClient(t *testing.T) {
 }
 
 func TestCloseWaitsOnlyForTheBlocksOfACheckedLeadership(t *testing.T) {
-	s, c := startScript(t, true, synod.TTL(time.Hour))
+	s, c := startScript(t, synod.TTL(time.Hour))
 	k, w := c.Candidate("w"), newStubborn()
 	id := s.grant(s.hold(), 0)
 	must(k.WaitUntilElected(t.Context()))
@@ -240,7 +240,7 @@ func TestCloseWaitsOnlyForTheBlocksOfACheckedLeadership(t *testing.T) {
 }
 
 func TestABrokenSessionIsResumedWithTheTokensOfItsWork(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	first, last := s.lock(c, "a"), s.lock(c, "b")
 	synod.CutConnection(c)
 	<-last.Context().Done()
@@ -257,7 +257,7 @@ func TestABrokenSessionIsResumedWithTheTokensOfItsWork(t *testing.T) {
 }
 
 func TestASessionWithTooManyTokensIsResumedWithNone(t *testing.T) {
-	s, c := startScript(t, true)
+	s, c := startScript(t)
 	for range 1025 {
 		s.lock(c, "a")
 	}
@@ -266,7 +266,7 @@ func TestASessionWithTooManyTokensIsResumedWithNone(t *testing.T) {
 }
 
 func TestAClientResumesAgainUntilItsSessionHasExpired(t *testing.T) {
-	s, c := startScript(t, true, synod.TTL(shortTTL))
+	s, c := startScript(t, synod.TTL(shortTTL))
 	h := s.lock(c, "a")
 	synod.CutConnection(c)
 	s.awaitKept(h.Token())

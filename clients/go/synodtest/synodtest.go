@@ -49,7 +49,7 @@ func Start(t testing.TB) *Sidecar {
 	})}
 	t.Cleanup(sidecar.stop)
 	if err := json.NewDecoder(out).Decode(sidecar); err != nil {
-		t.Fatalf("synodctl printed no addresses: %v; use synodctl 0.3.0 or later", err)
+		t.Fatalf("synodctl printed no addresses: %v", err)
 	}
 	return sidecar
 }

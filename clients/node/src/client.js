@@ -239,7 +239,7 @@ export class Client extends Values {
    * failed if it rejects, which is logged. If it ends after `run.signal` has aborted, the run is lost, unless it has
    * called `run.markFinished()` and resolves.
    *
-   * This rejects if the job is invalid or not allowed, or if the sidecar is too old.
+   * This rejects if the job is invalid or not allowed.
    * @param {string} name
    * @param {string} schedule the five fields of a CronJob, or a word such as "@daily" or "@every 5m"
    * @param {JobOptions} options

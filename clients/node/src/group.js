@@ -97,7 +97,7 @@ export class Group {
    * Joins the group, and calls `work` for each shard of this replica, until it has left or the client is closed. The work
    * must end when `shard.signal` aborts. If it ends earlier, it starts again after a pause; an error is logged.
    *
-   * This rejects if the group is invalid or not allowed at the first join, or if the sidecar is too old.
+   * This rejects if the group is invalid or not allowed at the first join.
    * @param {(shard: Shard) => unknown} work
    */
   async run(work) {

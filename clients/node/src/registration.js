@@ -244,7 +244,7 @@ export class Registration {
 }
 
 /**
- * A sidecar of release 0.9.0 sends no grant for a key that is changed at once.
+ * A grant waits for a guarantee, so the change of a stored key can be reported first.
  * @param {Claim} claim
  */
 export function hasStored({ granted, error }) {

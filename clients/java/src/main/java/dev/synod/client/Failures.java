@@ -128,6 +128,9 @@ final class Failures {
                     no response in time: the sidecar is not running, hangs or is overloaded, or the cluster \
                     has no leader; check both with synodctl status, and try again""";
         }
+        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+            return "the sidecar does not support this request; check the port, and the version of Synod";
+        }
         @Nullable
         Throwable cause = status.getCause();
         return status.getCode() == Status.Code.UNAVAILABLE && cause != null && cause.getMessage() != null

@@ -1,13 +1,11 @@
 package dev.synod.client;
 
-import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.GetGroupRequest;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +95,7 @@ public final class Group {
      * the result or the client is closed. Exceptions of the task and later refusals are logged, and the
      * replica continues. It also waits in the background for a sidecar that does not run yet.
      *
-     * @throws CoordinationException if the replica is invalid or not allowed, or the sidecar is too old
+     * @throws CoordinationException if the replica is invalid or not allowed
      * @throws IllegalStateException if this group has no shards, or the client has a replica in it already
      */
     public Replica start(ShardTask task) {
@@ -199,13 +197,9 @@ public final class Group {
     public GroupView view() {
         GetGroupRequest request =
                 GetGroupRequest.newBuilder().setNamespace(client.namespace()).setName(spec.getName()).build();
-        try {
-            return GroupView.of(spec.getName(), Client
-                    .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
-                    .getGroup());
-        } catch (CoordinationException failure) {
-            throw explained(failure);
-        }
+        return GroupView.of(spec.getName(), Client
+                .awaitBriefly(Attempts.read(client, GroupServiceGrpc.getGetGroupMethod(), request), false)
+                .getGroup());
     }
 
     /**
@@ -222,7 +216,7 @@ public final class Group {
                 (before, message) -> message.hasGroup() || before == null
                         ? GroupView.of(spec.getName(), message.getGroup())
                         : before,
-                listener, Group::explained).opened();
+                listener).opened();
     }
 
     @Override
@@ -236,12 +230,6 @@ public final class Group {
             throw new IllegalArgumentException(
                     "%s is %s; allowed: 0 to %s".formatted(setting, count, SHARDS_MAX));
         }
-    }
-
-    static CoordinationException explained(CoordinationException failure) {
-        boolean isUnknownCall = failure.status() == Status.Code.UNIMPLEMENTED
-                && failure.reason() == ErrorReason.ERROR_REASON_UNSPECIFIED;
-        return isUnknownCall ? HoldStream.tooOld(HoldStream.GROUPS) : failure;
     }
 
     private CompletableFuture<Location> search(String key, boolean isLocal, Duration atMost) {

@@ -6,7 +6,6 @@ import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.JobSpec;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * because the {@link Link} closes a connection when its session moves. Runs on the loop.
  */
 final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resumption.Holder {
-    /** For {@link #tooOld}. */
-    static final String GROUPS = "groups; upgrade it to 0.8.0";
-
     /** Longer than the sidecar looks for a quorum before it reports that there is none. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
     /** A new session waits for the disks of the members. */
@@ -107,34 +103,10 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         if (session == null) {
             return;
         }
-        Optional<String> lacking = lackingFeature(session, hold.request);
-        if (lacking.isPresent()) {
-            fail(hold, tooOld(lacking.get()), Loss.CLIENT_CLOSED);
-            return;
-        }
         hold.session = session;
-        send(HoldRequest.newBuilder().setHold(hold.request.toBuilder().setId(hold.id)
-                .setJobControl(hold.isRun() && session.getJobControl())));
+        send(HoldRequest.newBuilder()
+                .setHold(hold.request.toBuilder().setId(hold.id).setJobControl(hold.isRun())));
         hold.asked.complete(null);
-    }
-
-    /** Returns what the sidecar lacks for a hold, with the release that has it. */
-    private static Optional<String> lackingFeature(HoldResponse.Opened sidecar, HoldRequest.Hold request) {
-        if (request.hasKey()) {
-            return sidecar.getBoundKeys()
-                    ? Optional.empty()
-                    : Optional.of("registrations; upgrade it to 0.9.0");
-        }
-        if (!request.hasJob()) {
-            return sidecar.getGroups() ? Optional.empty() : Optional.of(GROUPS);
-        }
-        if (!sidecar.getJobs()) {
-            return Optional.of("jobs; upgrade it to 0.4.0");
-        }
-        JobSpec job = request.getJob();
-        return !sidecar.getJobControl() && (job.hasTimeLimit() || job.getRetries() != 0)
-                ? Optional.of("a time limit or retries; upgrade it to 0.5.0")
-                : Optional.empty();
     }
 
     void drop(StreamHold hold) {
@@ -399,7 +371,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
             over = true;
             var loss = new Loss(Loss.Kind.GUARANTEE_ENDED, String.valueOf(why.getMessage()));
             for (StreamHold hold : List.copyOf(holds.values())) {
-                fail(hold, why.status() == Status.Code.UNIMPLEMENTED ? withoutService(hold) : why, loss);
+                fail(hold, why, loss);
             }
             retireIfIdle();
             resume();
@@ -437,14 +409,5 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         var request = CloseSessionRequest.newBuilder().setNamespace(client.namespace()).setSessionId(key);
         Futures.whenDone(Attempts.read(client, SessionServiceGrpc.getCloseSessionMethod(), request.build()),
                 (answer, failure) -> retired.complete(null)); // after a failure, the TTL ends the session
-    }
-
-    private static CoordinationException withoutService(StreamHold hold) {
-        return tooOld(lackingFeature(HoldResponse.Opened.getDefaultInstance(), hold.request).orElseThrow());
-    }
-
-    static CoordinationException tooOld(String feature) {
-        return new CoordinationException(Status.Code.UNIMPLEMENTED, ErrorReason.ERROR_REASON_UNSPECIFIED,
-                "the sidecar is too old for %s or later".formatted(feature));
     }
 }

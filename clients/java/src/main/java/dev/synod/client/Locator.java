@@ -222,7 +222,7 @@ final class Locator {
 
         @Override
         public void refused(CoordinationException failure) {
-            obstacle = Group.explained(failure);
+            obstacle = failure;
             refusal = obstacle;
             wake();
             client.loop().later(Locator.this::watch, REFUSAL_PAUSE_NANOS);

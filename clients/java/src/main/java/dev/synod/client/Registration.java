@@ -232,7 +232,7 @@ public final class Registration implements AutoCloseable {
         if (session != null) {
             sessions.add(session.getSessionNumber(), session.getSessionId());
         }
-        // A sidecar of 0.9.0 can report the change of a key without its grant.
+        // A grant waits for a guarantee, so the change of a stored key can be reported first.
         if (thrown instanceof CoordinationException why && !isReplaced(hold)
                 && !hold.endReason.equals("DELETED")) {
             StreamHold old = bound;

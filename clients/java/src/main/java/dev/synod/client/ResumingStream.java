@@ -63,7 +63,7 @@ final class ResumingStream<Q, R extends MessageLite> {
             this.silenceSecondsMax = silenceSecondsMax;
         }
 
-        /** The interval for the request. An earlier sidecar ignores it, and sends more bookmarks. */
+        /** The interval for the request. */
         Duration interval() {
             return Duration.newBuilder().setSeconds(intervalSeconds).build();
         }

@@ -5,7 +5,6 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,6 @@ final class StateWatch<Q, R extends MessageLite, V> implements Watch {
     private final Client client;
     private final BiFunction<@Nullable V, R, V> fold;
     private final Consumer<V> listener;
-    private final UnaryOperator<CoordinationException> explain;
     private final Callbacks.Queue queue;
     private final ResumingStream<Q, R> stream;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -25,16 +23,7 @@ final class StateWatch<Q, R extends MessageLite, V> implements Watch {
     StateWatch(
             Client client, MethodDescriptor<Q, R> method, Q request,
             BiFunction<@Nullable V, R, V> fold, Consumer<V> listener) {
-        this(client, method, request, fold, listener, UnaryOperator.identity());
-    }
-
-    /** {@code explain} turns a refusal into the error with which the watch ends. */
-    StateWatch(
-            Client client, MethodDescriptor<Q, R> method, Q request,
-            BiFunction<@Nullable V, R, V> fold, Consumer<V> listener,
-            UnaryOperator<CoordinationException> explain) {
         this.client = client;
-        this.explain = explain;
         this.fold = fold;
         this.listener = listener;
         queue = client.callbacks().newWatchQueue();
@@ -96,8 +85,7 @@ final class StateWatch<Q, R extends MessageLite, V> implements Watch {
 
         @Override
         public void refused(CoordinationException failure) {
-            CoordinationException why = explain.apply(failure);
-            queue.add(() -> ended.completeExceptionally(why)); // after the changes that have arrived
+            queue.add(() -> ended.completeExceptionally(failure)); // after the changes that have arrived
         }
     }
 }

@@ -114,21 +114,6 @@ final class JobTest {
     }
 
     @Test
-    void aSidecarWithoutJobsGetsNoHold() {
-        sidecar.hasJobs = false;
-
-        assertThatThrownBy(() -> job.start(run -> {})).hasMessageContaining("upgrade it to 0.4.0");
-        assertThatThrownBy(job::dueRun).hasMessageContaining("upgrade it to 0.4.0");
-        assertThat(sidecar.requests).isEmpty();
-    }
-
-    @Test
-    void aSidecarWithoutJobControlGetsNoRetries() {
-        assertThatThrownBy(job.retries(1)::awaitRun).hasMessageContaining("upgrade it to 0.5.0");
-        assertThat(sidecar.requests).isEmpty();
-    }
-
-    @Test
     void aClosingClientLetsARunFinish() throws Exception {
         Future<Run> waiting = inThread(job.finishWithin(PATIENCE.multipliedBy(3))::awaitRun);
         long id = grant(hold(), 1);

@@ -130,13 +130,6 @@ class RegistrationTest {
         assertThatThrownBy(() -> registration.set(Value.EMPTY)).hasMessageContaining("closed");
     }
 
-    @Test
-    void namesTheReleaseThatAnOlderSidecarNeeds() {
-        sidecar.hasKeys = false;
-
-        assertThatThrownBy(() -> register().get(1, MINUTES)).hasMessageContaining("upgrade it to 0.9.0");
-    }
-
     private CompletableFuture<Registration> register() {
         return CompletableFuture.supplyAsync(() -> sidecar.client.values().register("k", Value.of("first")));
     }

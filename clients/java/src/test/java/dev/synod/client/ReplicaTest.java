@@ -86,17 +86,12 @@ final class ReplicaTest {
     }
 
     @Test
-    void aSidecarWithoutGroupsGetsNoHold() {
-        sidecar.hasGroups = false;
-
-        assertThatThrownBy(() -> group.start(shard -> {})).hasMessageContaining("upgrade it to 0.8.0");
-        assertThatThrownBy(group.shards(0)::join).hasMessageContaining("upgrade it to 0.8.0");
-        assertThatThrownBy(group::replicas).hasMessageContaining("upgrade it to 0.8.0");
+    void aServiceThatTheSidecarLacksEndsAReadAndAWatch() {
+        assertThatThrownBy(group::replicas).hasMessageContaining("does not support this request");
         try (Watch watch = group.watch(view -> {})) {
             assertThatThrownBy(() -> watch.ended().get(1, MINUTES))
-                    .hasMessageContaining("upgrade it to 0.8.0");
+                    .hasMessageContaining("does not support this request");
         }
-        assertThat(sidecar.requests).isEmpty();
     }
 
     @Test

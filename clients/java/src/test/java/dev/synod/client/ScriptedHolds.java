@@ -45,9 +45,6 @@ final class ScriptedHolds implements AutoCloseable {
     final SkippingTime time = new SkippingTime();
     final Coordination client;
     HoldRequest.Drop lastDrop = HoldRequest.Drop.getDefaultInstance();
-    volatile boolean hasJobs = true;
-    volatile boolean hasGroups = true;
-    volatile boolean hasKeys = true;
     /** With 0, the client does not try to close its session. */
     volatile long sessionKey = 1;
     volatile long sessionNumber;
@@ -159,8 +156,7 @@ final class ScriptedHolds implements AutoCloseable {
                             stream = responses;
                         }
                         response.getOpenedBuilder().setSessionId(sessionKey).setSessionNumber(sessionNumber)
-                                .setSecret(ByteString.copyFromUtf8("secret")).setJobs(hasJobs)
-                                .setGroups(hasGroups).setBoundKeys(hasKeys);
+                                .setSecret(ByteString.copyFromUtf8("secret"));
                         send(response);
                     } else if (request.hasPing()) {
                         if (isResumed) {

@@ -226,7 +226,7 @@ class WatchTest {
     void endsWhenTheClusterWasCreatedAgain() throws Exception {
         Watch watch = coordination.values().watch(KeyRange.prefix("a/"), 11, recorder);
         int revision = 10;
-        for (String cluster : List.of("first", "", "first", "second")) { // an older sidecar names none
+        for (String cluster : List.of("first", "", "first", "second")) { // a message may name none
             StreamObserver<WatchValuesResponse> stream = stream();
             WatchValuesResponse.Builder created = begun(revision++).toBuilder();
             created.getCreatedBuilder().setClusterId(cluster);

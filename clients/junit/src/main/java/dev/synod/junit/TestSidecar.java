@@ -71,9 +71,7 @@ public final class TestSidecar implements AutoCloseable {
                 Thread.currentThread().interrupt();
             }
             Throwable why = failure instanceof ExecutionException ? failure.getCause() : failure;
-            throw new IllegalStateException(
-                    "%s dev --for-test did not start, which needs synodctl 0.3.0 or later: %s"
-                            .formatted(program, why),
+            throw new IllegalStateException("%s dev --for-test did not start: %s".formatted(program, why),
                     why);
         }
     }

@@ -34,7 +34,7 @@ final class TestSidecarTest {
         String old = program("echo \"unknown option $2\" >&2; exit 64");
 
         assertThatThrownBy(() -> TestSidecar.start(old)).isInstanceOf(IllegalStateException.class)
-                .hasMessageContainingAll("unknown option --for-test", "0.3.0 or later");
+                .hasMessageContainingAll("unknown option --for-test", "did not start");
     }
 
     @Test
