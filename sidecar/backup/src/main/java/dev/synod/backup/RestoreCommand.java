@@ -104,7 +104,6 @@ final class RestoreCommand implements Callable<Result> {
         return target.repeatableId().map(id -> into.resolve(".restored-" + id));
     }
 
-    /** The operator of release 0.3.0 recognises the end of this sentence. */
     private static Result startsEmpty(String reason) {
         return new Result(reason + " the cluster starts empty", false);
     }

@@ -60,16 +60,13 @@ public final class IncomingBackup {
      * after the member's digest was verified.
      */
     public void writeTo(OutputStream out) throws IOException {
-        // The file begins with the length, which members before release 0.3.0 do not announce.
-        boolean announced = header.getLengthBytes() > 0;
-        Iterator<byte[]> held = announced ? null : remaining().iterator();
-        long expected = announced ? header.getLengthBytes() : length;
+        long expected = header.getLengthBytes();
         BackupFile backup = new BackupFile(out);
         byte[] piece = BackupFile.header(cluster, header.getAppliedIndex(), expected, Configuration.NONE,
                 Seal.NONE).array();
         while (piece != null) {
             backup.write(piece, 0, piece.length);
-            piece = held == null ? nextChunk() : held.hasNext() ? held.next() : null;
+            piece = nextChunk();
         }
         if (length != expected) {
             throw damaged("%s bytes were announced, but %s arrived".formatted(expected, length));

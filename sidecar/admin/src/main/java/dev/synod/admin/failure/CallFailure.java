@@ -3,7 +3,6 @@ package dev.synod.admin.failure;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
 import dev.synod.client.CoordinationException;
 import dev.synod.coordination.v1.ErrorReason;
@@ -64,12 +63,6 @@ public record CallFailure(ExitStatus status, String message) {
                 && !info(cause).getReason().isEmpty();
     }
 
-    /** Whether the sidecar has rejected this field of the request. */
-    public static boolean rejects(StatusRuntimeException failure, String field) {
-        return detail(failure, BadRequest.getDefaultInstance()).getFieldViolationsList().stream()
-                .anyMatch(violation -> violation.getField().equals(field));
-    }
-
     private static ErrorInfo info(StatusRuntimeException failure) {
         return detail(failure, ErrorInfo.getDefaultInstance());
     }
@@ -91,13 +84,11 @@ public record CallFailure(ExitStatus status, String message) {
     }
 
     private static CallFailure ofTransport(Status.Code code, String text) {
-        return switch (code) {
-            case UNIMPLEMENTED -> new CallFailure(ExitStatus.UNAVAILABLE, text);
-            case RESOURCE_EXHAUSTED -> new CallFailure(ExitStatus.USAGE,
-                    "the request is too large: %s; a value can have at most %s bytes"
-                            .formatted(text, Limits.VALUE_BYTES_MAX));
-            default -> new CallFailure(status("", code), text);
-        };
+        return code == Status.Code.RESOURCE_EXHAUSTED
+                ? new CallFailure(ExitStatus.USAGE,
+                        "the request is too large: %s; a value can have at most %s bytes"
+                                .formatted(text, Limits.VALUE_BYTES_MAX))
+                : new CallFailure(status("", code), text);
     }
 
     private static ExitStatus status(String reason, Status.Code code) {
@@ -105,7 +96,8 @@ public record CallFailure(ExitStatus status, String message) {
             return ExitStatus.BUSY;
         }
         return switch (code) {
-            case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED -> ExitStatus.UNAVAILABLE;
+            case UNAVAILABLE, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, CANCELLED, UNIMPLEMENTED ->
+                    ExitStatus.UNAVAILABLE;
             case INVALID_ARGUMENT -> ExitStatus.USAGE;
             case PERMISSION_DENIED, UNAUTHENTICATED -> ExitStatus.DENIED;
             case NOT_FOUND, FAILED_PRECONDITION, ABORTED, OUT_OF_RANGE, ALREADY_EXISTS -> ExitStatus.NO;

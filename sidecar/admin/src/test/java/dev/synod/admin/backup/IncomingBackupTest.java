@@ -1,6 +1,5 @@
 package dev.synod.admin.backup;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
@@ -33,8 +32,8 @@ final class IncomingBackupTest {
     }
 
     @Test
-    void aMemberThatAnnouncesNoLengthGivesTheSameFile() throws IOException {
-        assertThat(written(0, STATE)).isEqualTo(written(STATE.length, STATE));
+    void aBackupWithAnotherLengthThanAnnouncedIsRefused() {
+        assertThatThrownBy(() -> written(0, STATE)).hasMessageContaining("0 bytes were announced");
     }
 
     @Test

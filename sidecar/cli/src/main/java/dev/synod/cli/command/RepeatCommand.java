@@ -14,7 +14,6 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class RepeatCommand {
     /** A token is a secret. */
     private static final Set<String> LEFT_OUT = Set.of("--output", "--token");
-    /** Also the lines of release 0.7.0. */
     private static final Pattern OF_SYNODCTL =
             Pattern.compile("(?m)^  synodctl job trigger .*--for ([0-9TZ:+-]+).*$");
 

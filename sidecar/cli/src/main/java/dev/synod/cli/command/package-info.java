@@ -1,6 +1,5 @@
 /**
- * What many commands need: durations, input files, notices, the version, and the names that commands had in
- * earlier releases.
+ * What many commands need: durations, input files, notices, and the version.
  *
  * <p>It may use no other package of {@code synodctl}.
  */

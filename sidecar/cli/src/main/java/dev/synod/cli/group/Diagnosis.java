@@ -79,7 +79,6 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
                         : "read the log of that pod; if a new version fails, undo its rollout");
     }
 
-    /** A member before release 0.10.0 reports neither the deaths nor the backoff. */
     private static Diagnosis crashing(List<GroupReplica> owners) {
         int crashes = owners.stream().mapToInt(GroupReplica::getCrashes).max().orElse(0);
         long seconds = owners.stream().mapToLong(it -> it.getCrashBackoff().getSeconds()).max().orElse(0);

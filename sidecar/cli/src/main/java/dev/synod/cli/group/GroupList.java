@@ -35,7 +35,7 @@ final class GroupList extends ListCommand<Group> {
     protected Page<Group> page(SidecarConnection sidecar, String namespace, String token) {
         ListGroupsRequest request = ListGroupsRequest.newBuilder().setNamespace(namespace).setPrefix(prefix)
                 .setPageSize(Pages.SIZE).setPageToken(token).build();
-        ListGroupsResponse page = GroupCommand.read(() -> sidecar.groups().listGroups(request));
+        ListGroupsResponse page = sidecar.groups().listGroups(request);
         return new Page<>(page.getGroupsList(), page.getNextPageToken(), page.getRevision());
     }
 

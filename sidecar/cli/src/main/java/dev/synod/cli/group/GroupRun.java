@@ -12,17 +12,14 @@ import dev.synod.cli.sidecar.ClientOptions;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.client.Coordination;
-import dev.synod.client.CoordinationException;
 import dev.synod.client.Group;
 import dev.synod.client.Replica;
 import dev.synod.client.Value;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -61,7 +58,7 @@ import picocli.CommandLine.Spec;
         exitCodeList = {
             "any:without --shards, the exit status of the command",
             "64:a setting is invalid, or the command is not an executable file",
-            "69:no sidecar answers at the start, or it is too old for groups"},
+            "69:no sidecar answers at the start, or it does not support the request"},
         footer = {"", "Examples:",
             "  synodctl group run orders --shards 64 -- ./consume",
             "  synodctl group run node-ids --shards 1024 --max-shards 1 -- ./serve   # a unique number",
@@ -165,7 +162,7 @@ final class GroupRun implements Callable<Integer> {
     }
 
     private int runListed(Group group, ReleaseOnExit exit) throws InterruptedException {
-        try (Replica replica = started(group::join)) {
+        try (Replica replica = group.join()) {
             awaitJoined(replica);
             return new GuardedChild(command, Map.of("SYNOD_GROUP_NAME", name), client.ttl(),
                     () -> WITHOUT_LIMIT, Notices.of(spec)).allowingDaemons(daemons.isAllowed()).run(exit)
@@ -179,21 +176,11 @@ final class GroupRun implements Callable<Integer> {
                 Map.of("SYNOD_GROUP_NAME", name, "SYNOD_SHARDS", Integer.toString(count)), client.ttl(), exit,
                 daemons.isAllowed(), Notices.of(spec));
         Group sharded = group.shards(count).maxShards(maxShards == null ? 0 : maxShards);
-        try (Replica replica = started(() -> sharded.start(task))) {
+        try (Replica replica = sharded.start(task)) {
             awaitJoined(replica);
             while (true) {
                 Thread.sleep(WITHOUT_LIMIT);
             }
-        }
-    }
-
-    private static Replica started(Supplier<Replica> start) {
-        try {
-            return start.get();
-        } catch (CoordinationException e) {
-            throw e.status() == Status.Code.UNIMPLEMENTED // the sidecar is too old
-                    ? new CommandException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()), e)
-                    : e;
         }
     }
 

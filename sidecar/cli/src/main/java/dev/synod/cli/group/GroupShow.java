@@ -44,8 +44,8 @@ final class GroupShow implements Callable<Integer> {
         GetGroupResponse response;
         List<StuckWork> stuck;
         try (SidecarConnection sidecar = options.open()) {
-            response = GroupCommand.read(() -> sidecar.groups().getGroup(
-                    GetGroupRequest.newBuilder().setNamespace(options.namespace()).setName(name).build()));
+            response = sidecar.groups().getGroup(
+                    GetGroupRequest.newBuilder().setNamespace(options.namespace()).setName(name).build());
             stuck = StuckViews.read(sidecar, options.namespace(), name,
                     work -> work.getKind() == StuckWork.Kind.KIND_SHARD && work.getName().equals(name));
         }

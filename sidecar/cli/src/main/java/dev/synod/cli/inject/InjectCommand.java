@@ -116,8 +116,7 @@ public final class InjectCommand implements Callable<Integer> {
 
     @Option(names = "--synod-namespace", paramLabel = "NAME", defaultValue = "",
             description = """
-                    The Synod namespace of the containers, in place of the one of the cluster. With an \
-                    operator before release 0.3.0, pods start only with this option.""")
+                    The Synod namespace of the containers, in place of the one of the cluster.""")
     private String namespace = "";
 
     @Option(names = "--wait", paramLabel = "MODE",

@@ -59,20 +59,7 @@ abstract class JobControl implements Callable<Integer> {
     }
 
     final ControlJobResponse send(SidecarConnection sidecar, JobAction action) {
-        try {
-            return sidecar.jobs().controlJob(request(action).build());
-        } catch (StatusRuntimeException e) {
-            if (CallFailure.rejects(e, "action")) {
-                throw new CommandException(ExitStatus.USAGE, """
-                        the member is too old for this option, and has changed nothing; upgrade the members \
-                        to the version of synodctl""", e);
-            }
-            throw e.getStatus().getCode() != Status.Code.UNIMPLEMENTED
-                    ? e
-                    : new CommandException(ExitStatus.UNAVAILABLE, """
-                            the sidecar or its member is too old for this command; upgrade both to 0.5.0 or \
-                            later""", e);
-        }
+        return sidecar.jobs().controlJob(request(action).build());
     }
 
     /** Sends the action, prints one of the sentences about the job, and returns whether that has changed. */
@@ -118,7 +105,7 @@ abstract class JobControl implements Callable<Integer> {
         @Option(names = "--for", paramLabel = "TIME", converter = Times.class, description = """
                 Run the job for this past time of its schedule, to repeat a failed or missed run (backfill). \
                 TIME is a date, if the job runs only once on that day; a time in the zone of the job; or a \
-                time with an offset or a zone. Needs sidecars of release 0.7.0 or later.""")
+                time with an offset or a zone.""")
         private @Nullable Temporal pastTime;
 
         @Option(names = "--wait", description = "Wait until the run and its retries have ended.")

@@ -227,9 +227,7 @@ final class JobRunCommand implements Callable<Integer> {
                 throw new CommandException(ExitStatus.UNAVAILABLE, Unanswered.ofSidecar(options.endpoint())
                         .silent("tried for " + Spans.text(options.timeout())), e);
             }
-            throw e.status() == Status.Code.UNIMPLEMENTED // the sidecar is too old
-                    ? new CommandException(ExitStatus.UNAVAILABLE, String.valueOf(e.getMessage()), e)
-                    : e;
+            throw e;
         }
     }
 

@@ -210,7 +210,7 @@ final class ClusterOptions {
         try {
             objects = kubectl().list(Binding.KIND, selected());
         } catch (CommandException e) {
-            return List.of(); // the user may not read bindings, or the operator is too old to have them
+            return List.of(); // the user may not read bindings
         }
         Map<Json, List<Json>> byCluster = new LinkedHashMap<>();
         objects.stream()

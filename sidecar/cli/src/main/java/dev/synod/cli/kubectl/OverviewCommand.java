@@ -187,10 +187,6 @@ public abstract class OverviewCommand implements Callable<Integer> {
         @Override
         void show(OverviewSource source) {
             GetOverviewResponse overview = source.read();
-            if (!overview.getGroupsSupported()) {
-                throw new CommandException(ExitStatus.UNAVAILABLE,
-                        "members need release 0.8.0 for groups; see kubectl synod status");
-            }
             List<Group> groups = overview.getGroupsList();
             print(output, overview, source.stuckViews(), "group", OverviewViews.groupTrees(groups),
                     () -> withDetails

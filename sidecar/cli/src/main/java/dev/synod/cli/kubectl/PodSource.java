@@ -95,10 +95,7 @@ final class PodSource implements OverviewSource, AutoCloseable {
     }
 
     private CommandException explained(CommandException cause) {
-        String message = String.valueOf(cause.getMessage());
-        return new CommandException(cause.status(), message.contains("'" + FeedCommand.NAME + "'")
-                ? "the member in %s is older than release 0.3.0; upgrade the cluster first".formatted(pod)
-                : pod + ": " + message, cause);
+        return new CommandException(cause.status(), pod + ": " + cause.getMessage(), cause);
     }
 
     @Override

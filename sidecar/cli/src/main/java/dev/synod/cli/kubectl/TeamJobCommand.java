@@ -144,7 +144,7 @@ public final class TeamJobCommand implements Callable<Integer> {
         if (pastTime != null) {
             flags.add("--for=" + pastTime);
         }
-        if (waits && canWaitElsewhere(kubectl, first)) {
+        if (waits) {
             var answer = new StringBuilder();
             int status = exec(kubectl, first, "json", flags, answer::append);
             return status != 0
@@ -157,16 +157,10 @@ public final class TeamJobCommand implements Callable<Integer> {
             output.write(new RepeatCommand("kubectl synod", name, spec).replaceIn(shown.toString()));
             return status;
         }
-        if (waits || isForced) {
-            flags.add(waits ? "--wait" : "--force");
+        if (isForced) {
+            flags.add("--force");
         }
         return exec(kubectl, first, output.format().name(), flags, output::write);
-    }
-
-    /** Before release 0.6.0, synodctl waits only for its own trigger. */
-    private static boolean canWaitElsewhere(Kubectl kubectl, String chosen) {
-        return !kubectl.text("exec", chosen, "--container=" + Cluster.SIDECAR, "--", "synodctl", "--version")
-                .matches("(?s)synodctl 0\\.[1-5]\\..*");
     }
 
     private int awaitRun(Kubectl kubectl, String first, Supplier<Optional<String>> best, String trigger)

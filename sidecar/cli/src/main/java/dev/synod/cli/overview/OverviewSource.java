@@ -2,12 +2,10 @@ package dev.synod.cli.overview;
 
 import dev.synod.admin.failure.CallFailure;
 import dev.synod.admin.failure.CommandException;
-import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
 /** Reads overviews of one cluster, on one thread at a time. */
@@ -48,10 +46,7 @@ public interface OverviewSource {
             } catch (StatusRuntimeException e) {
                 sidecar.reconnect();
                 CallFailure failure = CallFailure.of(e);
-                throw e.getStatus().getCode() == Status.Code.UNIMPLEMENTED
-                        ? new CommandException(ExitStatus.UNAVAILABLE,
-                                "members and agents need release 0.3.0 for this: " + failure.message(), e)
-                        : new CommandException(failure.status(), failure.message(), e);
+                throw new CommandException(failure.status(), failure.message(), e);
             }
         };
     }

@@ -50,7 +50,7 @@ public record StuckViews(String program, String options) {
             if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
                 throw e;
             }
-            return List.of(); // such a sidecar accepts no reports either
+            return List.of(); // a sidecar of release 0.10.0, which accepts no reports either
         }
     }
 

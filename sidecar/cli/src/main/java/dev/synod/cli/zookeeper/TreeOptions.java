@@ -72,7 +72,7 @@ final class TreeOptions {
                 return open(Stream.concat(Stream.of(ClientForms.TOKEN_SCHEME + ':' + token),
                         credentials.stream()).toList());
             } catch (CommandException e) {
-                // ZooKeeper, and members of release 0.2.0, close a connection that sends a token.
+                // ZooKeeper closes a connection that sends a token.
                 if (e.status() != ExitStatus.DENIED) {
                     throw e;
                 }

@@ -254,10 +254,9 @@ final class PluginTest {
                 pod.formatted("web-b", "2031", ""),
                 pod.formatted("web-c", "2032", ", deletionTimestamp: '1'")));
         printing("auth-whoami", "{status: {userInfo: {username: 'ann'}}}");
-        write("exec-web-b",
-                "case $* in *version) echo synodctl 0.5.0;; *) printf 'failed \\033[2J\\n'; exit 1;; esac");
+        write("exec-web-b", "printf 'failed \\033[2J\\n'; exit 1");
 
-        Run team = run("job", "trigger", "billing/report", "--wait", "-n", "billing");
+        Run team = run("job", "trigger", "billing/report", "-n", "billing");
         printing("get-pods", "{}");
         Run platform = run("job", "pause", "billing/report", "--synod-namespace", "own");
 
@@ -266,7 +265,7 @@ final class PluginTest {
         assertThat(platform.status()).as(platform.err()).isZero();
         assertThat(calls("synodctl job")).containsExactly("""
                 --namespace=billing exec web-b --container=synod -- synodctl job trigger --output=table \
-                --by=ann --wait -- billing/report""", """
+                --by=ann -- billing/report""", """
                 --namespace=shop exec orders-2 --container=synod -- synodctl job pause --output=table \
                 --by=ann --namespace=own -- billing/report""");
     }
@@ -334,7 +333,7 @@ final class PluginTest {
         assertThat(table.out()).isEmpty();
         assertThat(table.err()).contains("no lock is held");
         assertThat(run("elections", "orders/").err()).contains("a prefix begins with the Synod namespace");
-        assertThat(run("groups").err()).contains("members need release 0.8.0");
+        assertThat(run("groups").err()).contains("there is no group");
         assertThat(json.out()).contains("\"locks\": []");
         assertThat(json.err()).isEmpty();
     }
@@ -402,13 +401,6 @@ final class PluginTest {
         assertThat(run.out()).contains("team");
         assertThat(run.err()).contains("may be outdated");
         assertThat(run.status()).isEqualTo(69);
-    }
-
-    @Test
-    void anOlderMemberIsNamed() throws IOException {
-        write("exec---stdin", "echo \"synodctl: Unknown command: 'overview-feed'\" >&2; exit 64");
-
-        assertThat(run("elections").err()).contains("the member in orders-2 is older than release 0.3.0");
     }
 
     @Test

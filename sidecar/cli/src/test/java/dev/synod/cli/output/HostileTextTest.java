@@ -117,29 +117,20 @@ final class HostileTextTest {
     }
 
     @Test
-    void aSidecarWithoutJobsIsReportedAsTooOld() throws IOException {
-        try (HostileSidecar sidecar = new HostileSidecar(HOSTILE, true)) {
-            Run run = Run.of("job", "run", "a", "--schedule", "@every 1h", "--endpoint", sidecar.address(),
-                    "--", "true");
-            assertThat(run.status()).isEqualTo(69);
-            assertThat(run.err()).contains("too old for jobs");
-        }
-    }
-
-    @Test
-    void aSidecarWithoutGroupsIsReportedAsTooOld() throws Exception {
-        Server old = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .build().start();
+    void aServerWithoutTheServiceIsReportedAsUnavailable() throws Exception {
+        Server bare = NettyServerBuilder
+                .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)).build().start();
         try {
-            for (String line : List.of("list E", "show a E", "run a E -- true",
-                    "run a --shards 2 E -- true")) {
-                Run run = Run.of((Object[]) ("group " + line)
-                        .replace("E", "--endpoint=127.0.0.1:" + old.getPort()).split(" ", -1));
+            for (String line : List.of("group list E", "group show a E", "group run a E -- true",
+                    "group run a --shards 2 E -- true", "job pause a E",
+                    "job run a --schedule @daily E -- true")) {
+                Run run = Run.of((Object[]) line
+                        .replace("E", "--endpoint=127.0.0.1:" + bare.getPort()).split(" ", -1));
                 assertThat(run.status()).as(line).isEqualTo(69);
-                assertThat(run.err()).as(line).contains("for groups", "0.8.0");
+                assertThat(run.err()).as(line).contains("does not support this request");
             }
         } finally {
-            old.shutdownNow();
+            bare.shutdownNow();
         }
     }
 

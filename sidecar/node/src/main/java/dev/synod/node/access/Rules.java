@@ -31,7 +31,6 @@ final class Rules {
     private static final Pattern CLIENT = Pattern.compile("(container|agent|user):[^\\s*]+|application|\\*");
     private static final Pattern NAMES =
             Pattern.compile("[A-Za-z0-9._-][A-Za-z0-9._/-]{0," + (Limits.NAME_BYTES_MAX - 1) + "}");
-    // Members of release 0.2.0 refuse a file with a path or a mode, so they never run without such a limit.
     private static final String PATH = "path:";
     private static final Pattern PATHS = Pattern.compile("/([A-Za-z0-9._/-]{0,190}[A-Za-z0-9._-])?");
     private static final Pattern MODE = Pattern.compile("mode (names|paths) (enforce|audit)");

@@ -25,7 +25,7 @@ public final class SessionKeyFilter {
     /** Attributes of a connection that many clients share, such as the connection of the HTTP API. */
     public static final Attributes OF_MANY = Attributes.newBuilder().set(SHARED, true).build();
 
-    /** The only client of a connection, or an agent of release 0.1.0. */
+    /** The only client of a connection. */
     private static final long ALONE = 0;
 
     /** Many clients share the connection and cannot be distinguished, so answers contain no session keys. */

@@ -161,7 +161,7 @@ final class JobSurvey {
     }
 
     static MetricSnapshots metric(List<Sample> samples) {
-        // Release 0.4.0 has this series on every member, and queries may rely on it.
+        // Every member has this series, and queries may rely on it.
         var uncounted = new Sample(JobGauge.COUNT, labels(ClientUsage.nameOf(""), "uncounted"), 0);
         return Survey.metrics(Stream.concat(samples.stream(), Stream.of(uncounted)).toList());
     }

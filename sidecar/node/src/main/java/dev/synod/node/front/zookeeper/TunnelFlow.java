@@ -31,7 +31,6 @@ public final class TunnelFlow {
     }
 
     private final Pool pool;
-    private final boolean usesCredit;
     private long sendable = WINDOW_BYTES;
     /** The bytes that were received and not consumed yet. */
     private long held;
@@ -41,31 +40,21 @@ public final class TunnelFlow {
     private long borrowed;
     private boolean closed;
 
-    /**
-     * Starts the flow control of a tunnel.
-     *
-     * @param headers the headers that the other end has sent
-     */
-    public TunnelFlow(Pool pool, Metadata headers) {
+    /** Starts the flow control of a tunnel. */
+    public TunnelFlow(Pool pool) {
         this.pool = pool;
-        this.usesCredit = headers.containsKey(CREDIT);
     }
 
-    /** The headers that this end sends. */
+    /** The headers that this end sends. Without them, an end of release 0.10.0 would grant no credit. */
     public static Metadata headers() {
         var headers = new Metadata();
         headers.put(CREDIT, "yes");
         return headers;
     }
 
-    /** Whether the other end knows this flow control. Release 0.2.0 does not. */
-    public boolean usesCredit() {
-        return usesCredit;
-    }
-
     /** The number of bytes that the next message may have. */
     public int sendable() {
-        return usesCredit ? Math.clamp(sendable, 0, MESSAGE_BYTES) : MESSAGE_BYTES;
+        return Math.clamp(sendable, 0, MESSAGE_BYTES);
     }
 
     /** Counts bytes that were sent. */
@@ -101,7 +90,7 @@ public final class TunnelFlow {
         }
         granted += credit;
         borrow(Math.max(0, held + granted - WINDOW_BYTES));
-        return usesCredit ? (int) credit : 0;
+        return (int) credit;
     }
 
     private void borrow(long bytes) {

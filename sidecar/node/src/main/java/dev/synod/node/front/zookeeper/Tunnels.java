@@ -160,11 +160,7 @@ final class Tunnels {
             client.config().setAutoRead(unsent.isEmpty());
             if (call != null && flow != null && inputEnded && unsent.isEmpty() && !endSent) {
                 endSent = true;
-                if (flow.usesCredit()) {
-                    call.sendMessage(TunnelRequest.newBuilder().setEnded(true).build());
-                } else {
-                    halfClose();
-                }
+                call.sendMessage(TunnelRequest.newBuilder().setEnded(true).build());
             }
         }
 
@@ -234,7 +230,7 @@ final class Tunnels {
         private final class Answers extends ClientCall.Listener<TunnelResponse> {
             @Override
             public void onHeaders(Metadata headers) {
-                flow = new TunnelFlow(pool, headers);
+                flow = new TunnelFlow(pool);
                 send();
             }
 

@@ -155,7 +155,7 @@ public final class ZooKeeperPort {
                             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                             "the peer port uses TCP");
                     call.sendHeaders(TunnelFlow.headers());
-                    var channel = new TunnelChannel(call, agent, new TunnelFlow(pool, headers));
+                    var channel = new TunnelChannel(call, agent, new TunnelFlow(pool));
                     loop.register(channel);
                     enter(channel, hostOf(agent), Callers.ofPeer(call.getAttributes()));
                     return channel.new Listener();

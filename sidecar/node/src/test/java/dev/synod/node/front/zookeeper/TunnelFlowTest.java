@@ -2,7 +2,6 @@ package dev.synod.node.front.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import org.junit.jupiter.api.Test;
 
 final class TunnelFlowTest {
@@ -10,8 +9,8 @@ final class TunnelFlowTest {
 
     /** One direction of a tunnel. */
     private final class Transfer {
-        private final TunnelFlow sender = new TunnelFlow(new TunnelFlow.Pool(), TunnelFlow.headers());
-        private final TunnelFlow receiver = new TunnelFlow(pool, TunnelFlow.headers());
+        private final TunnelFlow sender = new TunnelFlow(new TunnelFlow.Pool());
+        private final TunnelFlow receiver = new TunnelFlow(pool);
         private int waiting;
 
         Transfer(int bytes) {
@@ -76,15 +75,13 @@ final class TunnelFlowTest {
     }
 
     @Test
-    void anEndWithoutCreditGetsNoneAndIsReadOnlyAsFastAsItsBytesAreConsumed() {
-        var flow = new TunnelFlow(pool, new Metadata());
+    void anEndThatIgnoresItsCreditIsReadOnlyAsFastAsItsBytesAreConsumed() {
+        var flow = new TunnelFlow(pool);
 
-        flow.sent(1_000_000);
         flow.received(TunnelFlow.MESSAGE_BYTES, 0, 0);
 
-        assertThat(flow.sendable()).isEqualTo(TunnelFlow.MESSAGE_BYTES);
         assertThat(flow.mayReceive()).isFalse();
-        assertThat(flow.consumed(TunnelFlow.MESSAGE_BYTES)).isZero();
+        flow.consumed(TunnelFlow.MESSAGE_BYTES);
         assertThat(flow.mayReceive()).isTrue();
     }
 }
