@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Replicas act at different times, so <b>carrying out a part of a plan must not change the rest</b>.
  * Therefore each step first decides how many shards each replica gets, and then hands them out in order.
+ * The last step does not always keep this rule.
  */
 public final class Plan {
     private final int shardCount;

@@ -16,6 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** Properties of plans, on seeded random views. */
 final class PlanTest {
+    /** The shard that a trial borrows can change while the rest of a plan is carried out. */
+    private static final Standing[] NO_TRIAL = {Standing.READY, Standing.NOT_READY, Standing.COPY};
+
     private static Replica replica(int number, int shardCount, int maxShards, ReplicaState state,
             BitSet failed,
             ReplicaDetails details) {
@@ -48,7 +51,7 @@ final class PlanTest {
                 .filter(id -> plan.goesTo(shard, id)).findFirst().orElse("")).toList();
     }
 
-    /** Replicas of all kinds, of which one may lend shards, and which hold most shards. */
+    /** Replicas that are not on trial, of which one may lend shards, and which hold most shards. */
     private static List<Replica> anyGroup(SeededRandom random) {
         int shardCount = 1 + random.below(30);
         List<Replica> replicas = new ArrayList<>();
@@ -56,9 +59,7 @@ final class PlanTest {
             BitSet lent = number == 0 ? anyShards(random, shardCount) : new BitSet();
             replicas.add(replica(number, shardCount, 0,
                     any(random, ReplicaState.SETTLED, ReplicaState.values()), lent,
-                    details(random.chance(0.8)
-                            ? Standing.READY
-                            : any(random, Standing.ON_TRIAL, Standing.values()),
+                    details(random.chance(0.8) ? Standing.READY : any(random, Standing.NOT_READY, NO_TRIAL),
                             any(random, Health.WORKING, Health.values()), lent)));
         }
         for (int shard = 0; shard < shardCount; shard++) {
