@@ -51,8 +51,9 @@ def test_a_job_needs_the_secret_and_succeeds_also_after_its_time_limit(machine, 
 
 
 @pytest.mark.parametrize("name", SERVERS)
-def test_a_server_without_the_variable_refuses_everybody(machine, name):
-    machine.serve("127.0.0.1", *SERVERS[name], cwd=FOLDER)
+@pytest.mark.parametrize("variables", [{}, {"SYNOD_JOB_SECRET": ""}])
+def test_a_server_without_a_secret_refuses_everybody(machine, name, variables):
+    machine.serve("127.0.0.1", *SERVERS[name], cwd=FOLDER, env=os.environ | variables)
 
     assert statuses_of_a_stranger(name) <= {401, 403, 500}
 
@@ -62,4 +63,4 @@ def test_a_handler_has_the_condition_of_the_manual(name):
     condition = re.search(rf"^\| (\w+, )?{name}\b.*?`(.*)` \|$", PAGE, re.MULTILINE | re.IGNORECASE)[2]
     handler = FOLDER / "spring/SpringApp.java" if name == "spring" else next(FOLDER.glob(f"{name}_app.*"))
 
-    assert condition in handler.read_text()
+    assert condition.replace(r"\|", "|") in handler.read_text()

@@ -24,7 +24,7 @@ settings.configure(
 
 @csrf_exempt
 def report(request: HttpRequest) -> HttpResponse:
-    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.environ["SYNOD_JOB_SECRET"]):
+    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.getenv("SYNOD_JOB_SECRET") or None):
         return HttpResponse(status=403)
     time.sleep(2)
     return HttpResponse("done")

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import express from "express";
 
 const isAgent = (request) =>
-  hash("sha256", request.get("Synod-Secret") ?? "") === hash("sha256", process.env.SYNOD_JOB_SECRET);
+  hash("sha256", request.get("Synod-Secret") ?? "") === hash("sha256", process.env.SYNOD_JOB_SECRET || null);
 
 express()
   .get("/jobs/report", async (request, response) => {

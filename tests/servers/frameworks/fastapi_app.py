@@ -11,6 +11,6 @@ app.add_middleware(TrustedHostMiddleware, allowed_hosts=["shop.example.com"])
 
 @app.post("/jobs/report")
 def report(request: Request) -> None:
-    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.environ["SYNOD_JOB_SECRET"]):
+    if not secrets.compare_digest(request.headers.get("Synod-Secret", ""), os.getenv("SYNOD_JOB_SECRET") or None):
         raise HTTPException(403)
     time.sleep(2)

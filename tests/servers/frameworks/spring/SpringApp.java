@@ -26,9 +26,11 @@ class SpringApp {
     }
 
     @PostMapping("/jobs/report")
-    ResponseEntity<Void> report(@RequestHeader(name = "Synod-Secret", defaultValue = "") String header)
+    ResponseEntity<Void> report(@RequestHeader(name = "Synod-Secret", defaultValue = "") String sent)
             throws InterruptedException {
-        if (!MessageDigest.isEqual(header.getBytes(), System.getenv("SYNOD_JOB_SECRET").getBytes())) {
+        String secret = System.getenv("SYNOD_JOB_SECRET");
+        boolean isAgent = !sent.isEmpty() && MessageDigest.isEqual(sent.getBytes(), secret.getBytes());
+        if (!isAgent) {
             return ResponseEntity.status(403).build();
         }
         Thread.sleep(2_000);
