@@ -347,7 +347,7 @@ groups:
           summary: "A run of the job {{ $labels.job_namespace }}/{{ $labels.job_name }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} was asked to stop, but still holds its lock."
           runbook_url: docs/operate/alerts.md#synodjobnotstopping
       - alert: SynodJobOverdue
-        expr: synod:job_state{state=~"overdue|missed|ahead|invalid|uncounted"}
+        expr: synod:job_state{state=~"overdue|missed|ahead|invalid"}
         for: 1m
         labels: {severity: warning}
         annotations:

@@ -294,7 +294,6 @@ SynodJobOverdue:
     - ['synod_jobs{MEMBER, client="billing", state="missed"} 1']
     - ['synod_jobs{MEMBER, client="billing", state="ahead"} 1']
     - ['synod_jobs{MEMBER, client="other", state="invalid"} 1']
-    - ['synod_jobs{MEMBER, client="other", state="uncounted"} 20']
   silent:
     - ['synod_jobs{MEMBER, client="billing", state="ok"} 7', 'synod_jobs{MEMBER, client="other", state="uncounted"} 0']
 SynodShardUnowned:
