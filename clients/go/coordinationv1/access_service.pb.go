@@ -147,7 +147,7 @@ func (NameProof) EnumDescriptor() ([]byte, []int) {
 type AccessMode int32
 
 const (
-	// The member does not say: it is of release 0.2.0 or earlier, or does not serve the protocol.
+	// The member does not serve the protocol.
 	AccessMode_ACCESS_MODE_UNSPECIFIED AccessMode = 0
 	// There are no rules, so every client may do everything.
 	AccessMode_ACCESS_MODE_OPEN AccessMode = 1

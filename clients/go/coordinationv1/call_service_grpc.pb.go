@@ -26,9 +26,8 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Carries many short calls over one stream, which needs less processor time than a gRPC call for each of them.
-// Clients need not use it: every method can also be called by itself. A sidecar of release 0.1.0 answers
-// UNIMPLEMENTED.
+// Carries many short calls over one stream, which needs less processor time than a gRPC call for each of them. Clients
+// need not use it: every method can also be called by itself.
 type CallServiceClient interface {
 	// The client sends a message for each call, and the sidecar sends a message when the call ends. Calls can end in
 	// any order. The sidecar sends the headers of the stream at once. It checks the token and the rights for each call,
@@ -61,9 +60,8 @@ type CallService_ExchangeCallsClient = grpc.BidiStreamingClient[ExchangeCallsReq
 // All implementations must embed UnimplementedCallServiceServer
 // for forward compatibility.
 //
-// Carries many short calls over one stream, which needs less processor time than a gRPC call for each of them.
-// Clients need not use it: every method can also be called by itself. A sidecar of release 0.1.0 answers
-// UNIMPLEMENTED.
+// Carries many short calls over one stream, which needs less processor time than a gRPC call for each of them. Clients
+// need not use it: every method can also be called by itself.
 type CallServiceServer interface {
 	// The client sends a message for each call, and the sidecar sends a message when the call ends. Calls can end in
 	// any order. The sidecar sends the headers of the stream at once. It checks the token and the rights for each call,

@@ -180,11 +180,10 @@ type GroupSpec struct {
 	// How long the work of a shard may take to end after its stop, at most 24 h. It is not shown as stuck before that,
 	// and a client that leaves the group waits for it that long. Unset for 10 s, and for one TTL when the client leaves.
 	FinishWithin *durationpb.Duration `protobuf:"bytes,5,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
-	// How long this replica is in the group before it takes shards from others, at most 1 h; unset for 10 s. Ignored
-	// before release 0.9.0.
+	// How long this replica is in the group before it takes shards from others, at most 1 h; unset for 10 s.
 	SettleAfter *durationpb.Duration `protobuf:"bytes,6,opt,name=settle_after,json=settleAfter,proto3" json:"settle_after,omitempty"`
 	// When this replica has left or died, its shards wait this long for a replica with the same identity, at most 1 h;
-	// unset for no wait. Ignored before release 0.9.0.
+	// unset for no wait.
 	ReturnWithin  *durationpb.Duration `protobuf:"bytes,7,opt,name=return_within,json=returnWithin,proto3" json:"return_within,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -28,7 +28,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Shows groups. Replicas join them with HoldService. A sidecar before release 0.8.0 answers UNIMPLEMENTED.
+// Shows groups. Replicas join them with HoldService.
 type GroupServiceClient interface {
 	// Returns one group. It has no replicas if it does not exist.
 	GetGroup(ctx context.Context, in *GetGroupRequest, opts ...grpc.CallOption) (*GetGroupResponse, error)
@@ -89,7 +89,7 @@ type GroupService_WatchGroupClient = grpc.ServerStreamingClient[WatchGroupRespon
 // All implementations must embed UnimplementedGroupServiceServer
 // for forward compatibility.
 //
-// Shows groups. Replicas join them with HoldService. A sidecar before release 0.8.0 answers UNIMPLEMENTED.
+// Shows groups. Replicas join them with HoldService.
 type GroupServiceServer interface {
 	// Returns one group. It has no replicas if it does not exist.
 	GetGroup(context.Context, *GetGroupRequest) (*GetGroupResponse, error)

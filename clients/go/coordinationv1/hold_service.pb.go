@@ -927,21 +927,20 @@ type HoldResponse_Opened struct {
 	SessionNumber int64 `protobuf:"varint,1,opt,name=session_number,json=sessionNumber,proto3" json:"session_number,omitempty"`
 	// The TTL of the session.
 	Ttl *durationpb.Duration `protobuf:"bytes,2,opt,name=ttl,proto3" json:"ttl,omitempty"`
-	// The key of the session; 0 if the sidecar has release 0.3.0. Keep it in memory, and never log it. If the stream
-	// breaks, pass it to CloseSession at any sidecar when all work under its holds has ended. Otherwise other clients
-	// wait for the TTL.
+	// The key of the session. Keep it in memory, and never log it. If the stream breaks, pass it to CloseSession at any
+	// sidecar when all work under its holds has ended. Otherwise other clients wait for the TTL.
 	SessionId int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// Whether the sidecar runs jobs; false before release 0.4.0.
+	// Always true: the sidecar runs jobs.
 	Jobs bool `protobuf:"varint,4,opt,name=jobs,proto3" json:"jobs,omitempty"`
-	// Whether the sidecar accepts the fields that need job_control; false before release 0.5.0.
+	// Always true: the sidecar accepts the fields that need job_control.
 	JobControl bool `protobuf:"varint,5,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
-	// Whether the sidecar runs groups; false before release 0.8.0.
+	// Always true: the sidecar runs groups.
 	Groups bool `protobuf:"varint,6,opt,name=groups,proto3" json:"groups,omitempty"`
-	// Whether the sidecar holds sets of locks; false before release 0.9.0.
+	// Always true: the sidecar holds sets of locks.
 	LockSets bool `protobuf:"varint,7,opt,name=lock_sets,json=lockSets,proto3" json:"lock_sets,omitempty"`
-	// Whether the sidecar holds keys; false before release 0.9.0.
+	// Always true: the sidecar holds keys.
 	BoundKeys bool `protobuf:"varint,8,opt,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
-	// Whether the sidecar knows the three times of GroupSpec; false before release 0.9.0. Its JSON would refuse them.
+	// Always true: the sidecar knows the three times of GroupSpec.
 	GroupTimes bool `protobuf:"varint,9,opt,name=group_times,json=groupTimes,proto3" json:"group_times,omitempty"`
 	// The secret with which another stream can resume the session. Keep it in memory, and never log it.
 	Secret        []byte `protobuf:"bytes,10,opt,name=secret,proto3" json:"secret,omitempty"`

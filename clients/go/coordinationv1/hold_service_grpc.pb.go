@@ -27,7 +27,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
-// up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
+// up after cancelled ones.
 type HoldServiceClient interface {
 	// One stream is one session with many holds. When it ends, all work under its holds must stop. A further stream
 	// can resume the session, to keep the locks until that work has ended. The HTTP port serves the same messages as
@@ -61,7 +61,7 @@ type HoldService_HoldClient = grpc.BidiStreamingClient[HoldRequest, HoldResponse
 // for forward compatibility.
 //
 // Locks, leaderships, runs of jobs and shards over one stream. The sidecar keeps the session, repeats calls, and cleans
-// up after cancelled ones. A sidecar before release 0.3.0 answers UNIMPLEMENTED.
+// up after cancelled ones.
 type HoldServiceServer interface {
 	// One stream is one session with many holds. When it ends, all work under its holds must stop. A further stream
 	// can resume the session, to keep the locks until that work has ended. The HTTP port serves the same messages as

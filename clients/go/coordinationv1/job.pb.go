@@ -202,7 +202,7 @@ type JobSpec struct {
 	// How long a client lets its run continue when it is asked to stop. Only the client uses this; it need not send it.
 	FinishWithin *durationpb.Duration `protobuf:"bytes,8,opt,name=finish_within,json=finishWithin,proto3" json:"finish_within,omitempty"`
 	// The client cannot end the work of a run, so it gets a stop only for JOB_ACTION_FORCE_STOP. A run that succeeds
-	// after its time limit or a stop has succeeded. It is not stored, and sidecars before release 0.6.0 ignore it.
+	// after its time limit or a stop has succeeded. It is not stored.
 	WithoutSignal bool `protobuf:"varint,9,opt,name=without_signal,json=withoutSignal,proto3" json:"without_signal,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -40,8 +40,7 @@ const (
 	JobAction_JOB_ACTION_STOP JobAction = 4
 	// The same, and frees the lock of the run at once. Its work may then continue without the lock.
 	JobAction_JOB_ACTION_FORCE_STOP JobAction = 5
-	// A trigger whose run has the time in planned. It is refused while a trigger for another time waits. Needs release
-	// 0.7.0.
+	// A trigger whose run has the time in planned. It is refused while a trigger for another time waits.
 	JobAction_JOB_ACTION_TRIGGER_FOR JobAction = 6
 )
 

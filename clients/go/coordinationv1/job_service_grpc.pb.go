@@ -29,8 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Shows, controls and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
-// UNIMPLEMENTED.
+// Shows, controls and deletes jobs. Clients create and run them with HoldService.
 type JobServiceClient interface {
 	// Lists jobs, sorted by name. To read one job, use its name as the prefix and 1 as the page size, and compare the
 	// name in the result.
@@ -40,11 +39,11 @@ type JobServiceClient interface {
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(ctx context.Context, in *DeleteJobRequest, opts ...grpc.CallOption) (*DeleteJobResponse, error)
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
-	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
+	// it about a second later.
 	ControlJob(ctx context.Context, in *ControlJobRequest, opts ...grpc.CallOption) (*ControlJobResponse, error)
 	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
 	// running or invalid, those whose next time has not passed, and those whose clients refuse their runs or wait for
-	// space. A sidecar before release 0.7.0 answers UNIMPLEMENTED.
+	// space.
 	PruneJobs(ctx context.Context, in *PruneJobsRequest, opts ...grpc.CallOption) (*PruneJobsResponse, error)
 }
 
@@ -100,8 +99,7 @@ func (c *jobServiceClient) PruneJobs(ctx context.Context, in *PruneJobsRequest, 
 // All implementations must embed UnimplementedJobServiceServer
 // for forward compatibility.
 //
-// Shows, controls and deletes jobs. Clients create and run them with HoldService. A sidecar before release 0.4.0 answers
-// UNIMPLEMENTED.
+// Shows, controls and deletes jobs. Clients create and run them with HoldService.
 type JobServiceServer interface {
 	// Lists jobs, sorted by name. To read one job, use its name as the prefix and 1 as the page size, and compare the
 	// name in the result.
@@ -111,11 +109,11 @@ type JobServiceServer interface {
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(context.Context, *DeleteJobRequest) (*DeleteJobResponse, error)
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
-	// it about a second later. A sidecar before release 0.5.0 answers UNIMPLEMENTED.
+	// it about a second later.
 	ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error)
 	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
 	// running or invalid, those whose next time has not passed, and those whose clients refuse their runs or wait for
-	// space. A sidecar before release 0.7.0 answers UNIMPLEMENTED.
+	// space.
 	PruneJobs(context.Context, *PruneJobsRequest) (*PruneJobsResponse, error)
 	mustEmbedUnimplementedJobServiceServer()
 }

@@ -158,7 +158,7 @@ type GetOverviewResponse struct {
 	// The last handovers that the answering member has applied, the newest first: up to 100 in which locks were granted
 	// or released, and up to 100 others. Those of groups are left out.
 	Handovers []*GetOverviewResponse_Handover `protobuf:"bytes,12,rep,name=handovers,proto3" json:"handovers,omitempty"`
-	// The jobs, sorted by namespace and name; none before release 0.4.0.
+	// The jobs, sorted by namespace and name.
 	Jobs []*Job `protobuf:"bytes,13,rep,name=jobs,proto3" json:"jobs,omitempty"`
 	// Whether there are further jobs.
 	MoreJobs bool `protobuf:"varint,14,opt,name=more_jobs,json=moreJobs,proto3" json:"more_jobs,omitempty"`
@@ -166,7 +166,7 @@ type GetOverviewResponse struct {
 	Groups []*Group `protobuf:"bytes,15,rep,name=groups,proto3" json:"groups,omitempty"`
 	// Whether there are further groups.
 	MoreGroups bool `protobuf:"varint,16,opt,name=more_groups,json=moreGroups,proto3" json:"more_groups,omitempty"`
-	// Whether the member knows groups; false before release 0.8.0.
+	// Always true: the member knows groups.
 	GroupsSupported bool `protobuf:"varint,17,opt,name=groups_supported,json=groupsSupported,proto3" json:"groups_supported,omitempty"`
 	// The stuck work, sorted by namespace and token.
 	StuckWork []*StuckWork `protobuf:"bytes,18,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`

@@ -28,7 +28,7 @@ const (
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
 // Shows people what happens in a cluster, as synodctl ui does. Programs must not base decisions on it, because it may
-// be incomplete or outdated. Sidecars before release 0.3.0 do not have this service.
+// be incomplete or outdated.
 type OverviewServiceClient interface {
 	// Returns the members, and the locks, elections, jobs, groups and recent handovers of all namespaces that the
 	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no
@@ -71,7 +71,7 @@ func (c *overviewServiceClient) ListStuckWork(ctx context.Context, in *ListStuck
 // for forward compatibility.
 //
 // Shows people what happens in a cluster, as synodctl ui does. Programs must not base decisions on it, because it may
-// be incomplete or outdated. Sidecars before release 0.3.0 do not have this service.
+// be incomplete or outdated.
 type OverviewServiceServer interface {
 	// Returns the members, and the locks, elections, jobs, groups and recent handovers of all namespaces that the
 	// client may read. Names contain their namespace, as in "default/orders/42". The response has no session keys and no

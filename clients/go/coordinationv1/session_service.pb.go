@@ -120,8 +120,7 @@ type CreateSessionResponse struct {
 	AttachGeneration int64 `protobuf:"varint,4,opt,name=attach_generation,json=attachGeneration,proto3" json:"attach_generation,omitempty"`
 	// The revision of the state after the command.
 	Revision int64 `protobuf:"varint,5,opt,name=revision,proto3" json:"revision,omitempty"`
-	// The number of the session, which is shown in lists, events and logs; 0 if the sidecar has
-	// release 0.1.0, where session_id is the number.
+	// The number of the session, which is shown in lists, events and logs.
 	SessionNumber int64 `protobuf:"varint,6,opt,name=session_number,json=sessionNumber,proto3" json:"session_number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1295,8 +1294,7 @@ type AttachSessionResponse_Attached struct {
 	// How long everything that the session holds is guaranteed. The application counts this time from the
 	// moment at which it sent the attach message. 0 in JEOPARDY.
 	GuaranteedFor *durationpb.Duration `protobuf:"bytes,4,opt,name=guaranteed_for,json=guaranteedFor,proto3" json:"guaranteed_for,omitempty"`
-	// The number of the session, which is shown in lists, events and logs; 0 if the sidecar has
-	// release 0.1.0.
+	// The number of the session, which is shown in lists, events and logs.
 	SessionNumber int64 `protobuf:"varint,5,opt,name=session_number,json=sessionNumber,proto3" json:"session_number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
