@@ -209,17 +209,6 @@ final class Levels extends Part {
         return common().level();
     }
 
-    /** Unlike {@link #supported}, this ignores silent members, so that an outage changes nothing. */
-    boolean hasPeerBelow(int level) {
-        for (MemberRef peer : context.replica.configuration().everyone()) {
-            Heard last = recent(peer.uuid());
-            if (last != null && last.abilities().levelMax() < level) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /** Until this leader raises the level by itself; {@link #NEVER} when it does not. */
     long raisesAfterNanos() {
         long after = context.options.levelAfterNanos();

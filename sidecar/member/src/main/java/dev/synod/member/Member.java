@@ -468,11 +468,6 @@ public final class Member {
         return levels.supported();
     }
 
-    /** Whether another member has recently said that it does not support this level. */
-    public boolean hasPeerBelow(int level) {
-        return state().level() < level && levels.hasPeerBelow(level);
-    }
-
     /** Why it serves no clients although there is a leader: which peers are too old. Otherwise null. */
     public @Nullable String refusalOfPeers() {
         return levels.refusal();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests about sessions that an agent makes itself, and the protos of {@link SessionMessage}s. */
 final class SessionRequests {
-    /** Members of release 0.2.0 apply the grace to a broken stream too. They limit it to the TTL. */
+    /** The member limits it to the TTL. */
     private static final Duration GRACE_MAX = Durations.fromHours(1);
 
     private record LostClaim(AttachSessionResponse notice) implements Opaque {}
