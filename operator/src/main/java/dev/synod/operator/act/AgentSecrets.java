@@ -265,6 +265,16 @@ public final class AgentSecrets {
     }
 
     /**
+     * The likely Synod namespaces of a team that waits for one; empty for any other team.
+     *
+     * @param uid of the cluster
+     */
+    public Optional<String> undecided(Names names, String uid, String namespace) {
+        return Optional.ofNullable(followed(names, uid))
+                .map(cluster -> cluster.desired().teams().undecided().get(namespace));
+    }
+
+    /**
      * What a binding can copy.
      *
      * @param uid of the cluster

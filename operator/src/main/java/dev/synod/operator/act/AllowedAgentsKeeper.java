@@ -31,7 +31,7 @@ final class AllowedAgentsKeeper {
             return;
         }
         Ownership.check(desired, stored);
-        Secret wanted = CertificateSecrets.withAllowedAgents(stored, desired.agents());
+        Secret wanted = CertificateSecrets.withAllowedAgents(stored, desired.teams());
         if (!wanted.getData().equals(stored.getData())) {
             hurry(desired, client.resource(wanted).update().getMetadata().getResourceVersion());
             LOG.info("{}/{}: the members allow the agents of {} other namespaces", names.namespace(),

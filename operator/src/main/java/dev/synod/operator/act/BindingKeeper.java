@@ -13,11 +13,13 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,13 +54,41 @@ public final class BindingKeeper {
         return stored == null ? null : BindingObjects.synodNamespace(stored);
     }
 
+    /** Whether the settings exist, and let requests that name no Synod namespace reach {@code default}. */
+    public boolean lacksDefaultNamespace(CoordinationBinding binding, ConfigMap settings) {
+        ConfigMap stored = own(binding, settings);
+        return stored != null && !BindingObjects.hasDefaultNamespace(stored);
+    }
+
+    /**
+     * Whether a pod runs with the settings of an earlier binding with this name. A restored pod is older than
+     * its binding too, but has not started without its settings.
+     */
+    public boolean hasEarlierPods(CoordinationBinding binding) {
+        String created = binding.getMetadata().getCreationTimestamp();
+        return hasPods(binding, pod -> {
+            String since = pod.getMetadata().getCreationTimestamp();
+            return created != null && since != null && !Instant.parse(since).isAfter(Instant.parse(created))
+                    && hasStarted(pod.getStatus());
+        });
+    }
+
+    private static boolean hasStarted(@Nullable PodStatus status) {
+        return status != null && ("Running".equals(status.getPhase()) || status.getInitContainerStatuses()
+                .stream().anyMatch(container -> Boolean.TRUE.equals(container.getStarted())));
+    }
+
     /** Whether a pod with an agent of this binding has not ended yet. A terminating pod may still work. */
     public boolean hasPods(CoordinationBinding binding) {
+        return hasPods(binding, _ -> true);
+    }
+
+    private boolean hasPods(CoordinationBinding binding, Predicate<Pod> counts) {
         AtomicBoolean found = new AtomicBoolean();
         Selection.labelled(client, Pod.class, binding.getMetadata().getNamespace(),
                 Map.of(AgentPod.AGENT_OF, binding.getMetadata().getName())).forEach(pod -> {
                     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
-                    if (!"Succeeded".equals(phase) && !"Failed".equals(phase)) {
+                    if (!"Succeeded".equals(phase) && !"Failed".equals(phase) && counts.test(pod)) {
                         found.set(true);
                     }
                 });

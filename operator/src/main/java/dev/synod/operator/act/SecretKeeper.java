@@ -1,6 +1,5 @@
 package dev.synod.operator.act;
 
-import dev.synod.crd.Agents;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.Tls;
 import dev.synod.operator.model.AccessObjects;
@@ -9,6 +8,7 @@ import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
+import dev.synod.operator.model.Teams;
 import dev.synod.operator.tls.AgentStage;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.Certificates;
@@ -85,7 +85,7 @@ public final class SecretKeeper {
      * the time until which it is used.
      */
     private record Kept(
-            String owner, String request, List<String> agents, Agents allowed, Keys keys,
+            String owner, String request, List<String> agents, Teams allowed, Keys keys,
             @Nullable Authorities authorities, Instant until) {}
 
     /**
@@ -112,7 +112,7 @@ public final class SecretKeeper {
         Kept before = kept.get(names);
         List<String> named = AccessObjects.agents(desired.spec());
         if (before != null && before.agents().equals(named)
-                && before.allowed().equals(desired.agents())
+                && before.allowed().equals(desired.teams())
                 && before.owner().equals(desired.owner().getUid())
                 && before.request().equals(request) && now.isBefore(before.until())) {
             return before.keys();
@@ -143,7 +143,7 @@ public final class SecretKeeper {
             throw missing(names.operatorTls());
         }
         Instant until = now.plus(LOOK_AGAIN);
-        kept.put(names, new Kept(desired.owner().getUid(), request, named, desired.agents(), keys,
+        kept.put(names, new Kept(desired.owner().getUid(), request, named, desired.teams(), keys,
                 looked.authorities(), until.isBefore(looked.next()) ? until : looked.next()));
         return keys;
     }

@@ -7,6 +7,7 @@ import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.TeamChoice;
+import dev.synod.operator.model.TeamChoice.Origin;
 import dev.synod.operator.model.TeamRecord;
 import dev.synod.operator.model.Teams;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -17,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +44,8 @@ public final class TeamKeeper {
     record Chosen(Input input, Teams teams, Instant until) {}
 
     /** The generation also shows a change that another operator has applied, and a user has taken back. */
-    record Input(String owner, @Nullable Long generation, TeamChoice.@Nullable Situation situation) {}
+    record Input(String owner, @Nullable Long generation, TeamChoice.@Nullable Situation situation,
+            Origin origin) {}
 
     TeamKeeper(KubernetesClient client, CoordinationCluster cluster, DesiredObjects desired,
             boolean isCreated, Map<Names, Chosen> recent, Instant now) {
@@ -60,38 +65,54 @@ public final class TeamKeeper {
      * @param situation null if teams may only be removed
      * @throws Obstacle if the name of the record belongs to something else
      */
-    public Teams keep(TeamChoice.@Nullable Situation situation) {
+    public Teams keep(TeamChoice.@Nullable Situation situation, Origin origin) {
         if (desired.spec().agents().allow().isEmpty()) {
             return Teams.of(List.of());
         }
-        Input input = new Input(desired.owner().getUid(), generation, situation);
+        Input input = new Input(desired.owner().getUid(), generation, situation, origin);
         Chosen chosen = recent.remove(names);
         if (chosen == null || !chosen.input().equals(input) || !now.isBefore(chosen.until())) {
-            chosen = new Chosen(input, choose(situation), now.plus(SecretKeeper.LOOK_AGAIN));
+            chosen = new Chosen(input, choose(situation, origin), now.plus(SecretKeeper.LOOK_AGAIN));
         }
         recent.put(names, chosen);
         return chosen.teams();
     }
 
-    private Teams choose(TeamChoice.@Nullable Situation situation) {
+    private Teams choose(TeamChoice.@Nullable Situation situation, Origin origin) {
         ConfigMap stored = record();
-        Map<String, Allowed> listed = listedInSecret().orElseGet(() -> listedBeforeLoss(stored));
+        Map<String, Allowed> listed =
+                ofMembers().map(CertificateSecrets::allowedAgents).orElseGet(() -> listedBeforeLoss(stored));
         Map<String, Optional<String>> known = known(stored, listed);
+        Set<String> forgotten = origin == Origin.EMPTY ? Set.of() : forgotten(stored, known);
         Teams teams = situation == null
                 ? remaining(listed)
-                : TeamChoice.of(desired.spec(), situation, listed, known);
-        ConfigMap wanted = TeamRecord.configMap(names, stored, teams, known);
+                : TeamChoice.of(desired.spec(), situation, listed, known, forgotten, origin);
+        ConfigMap wanted = TeamRecord.configMap(names, stored, teams, known, forgotten);
         if (stored == null) {
             client.resource(wanted).create();
         } else if (!wanted.getData().equals(stored.getData())) {
             client.resource(wanted).update(); // with the version that was read, so only one operator chooses
         }
-        return teams;
+        return teams.reserving(known.values().stream().flatMap(Optional::stream));
+    }
+
+    /** If nothing is known about any team, each one in the spec may have used the earlier cluster. */
+    private Set<String> forgotten(@Nullable ConfigMap stored, Map<String, Optional<String>> known) {
+        if (known.isEmpty()) {
+            return desired.spec().agents().allow().stream().map(Allowed::namespace)
+                    .collect(Collectors.toSet());
+        }
+        return stored == null ? Set.of() : TeamRecord.forgotten(stored);
     }
 
     /** Only removes teams, and writes nothing. A record that cannot be written must not delay a removal. */
     public Teams withoutNew() {
-        return remaining(listedInSecret().orElseGet(() -> listedBeforeLoss(record())));
+        Optional<Secret> stored = ofMembers();
+        Map<String, Allowed> listed =
+                stored.map(CertificateSecrets::allowedAgents).orElseGet(() -> listedBeforeLoss(record()));
+        Stream<String> owned = stored.map(CertificateSecrets::synodNamespaces)
+                .orElseGet(() -> known(record(), listed).values().stream().flatMap(Optional::stream));
+        return remaining(listed).reserving(owned);
     }
 
     private Teams remaining(Map<String, Allowed> listed) {
@@ -108,10 +129,10 @@ public final class TeamKeeper {
         return known;
     }
 
-    private Optional<Map<String, Allowed>> listedInSecret() {
+    private Optional<Secret> ofMembers() {
         Optional<Secret> stored = Optional.ofNullable(secret(names.memberTls()));
         stored.ifPresent(secret -> Ownership.check(desired, secret));
-        return stored.map(CertificateSecrets::allowedAgents);
+        return stored;
     }
 
     /**

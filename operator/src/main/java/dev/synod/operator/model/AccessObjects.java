@@ -21,6 +21,8 @@ public final class AccessObjects {
     static final String RULES = "rules";
 
     private static final String AGENTS = "agents";
+    /** A field that release 0.10.0 did not write. Its rules can look like current ones, but allow more. */
+    private static final String FORMAT = "format";
     /** More than rules can name. */
     private static final int AGENTS_MAX = 2_000;
 
@@ -95,10 +97,37 @@ public final class AccessObjects {
     public static ConfigMap file(DesiredObjects desired, @Nullable ConfigMap stored) {
         List<String> agents = Stream.concat(agents(desired.spec()).stream(), agentsSince(stored).stream())
                 .distinct().limit(AGENTS_MAX).toList();
+        String rules = stored != null && keepsPortOpen(desired.spec(), stored)
+                ? withOpenPort(desired.spec())
+                : policy(desired.spec()).file();
         return new ConfigMapBuilder().withMetadata(desired.meta(desired.names().access()))
-                .withData(Map.of(RULES, policy(desired.spec()).file(),
-                        AGENTS, String.join("\n", agents)))
+                .withData(Map.of(RULES, rules, AGENTS, String.join("\n", agents), FORMAT, "2"))
                 .build();
+    }
+
+    /**
+     * Whether release 0.10.0 left a port open, and {@code spec.access} has not changed since. It closed only
+     * the port that had rules. Closing the other one with an upgrade would stop all work there.
+     */
+    public static boolean keepsPortOpen(CoordinationClusterSpec spec, ConfigMap stored) {
+        AccessPolicy policy = policy(spec);
+        boolean hasOpenPort = policy.rules().isEmpty()
+                || (policy.zookeeper() == null && spec.sidecar().ports().zookeeper() != null);
+        Map<String, String> data = stored.getData() == null ? Map.of() : stored.getData();
+        String unchanged = data.containsKey(FORMAT) ? withOpenPort(spec) : ofLastRelease(policy);
+        return hasOpenPort && unchanged.equals(data.get(RULES));
+    }
+
+    private static String ofLastRelease(AccessPolicy policy) {
+        return policy.rules().isEmpty()
+                ? policy.file().replace("application * *\n", "* * *\n").replace("mode names audit\n", "")
+                : policy.file();
+    }
+
+    /** Members of both releases accept these lines. */
+    private static String withOpenPort(CoordinationClusterSpec spec) {
+        AccessPolicy policy = policy(spec);
+        return ofLastRelease(policy) + (policy.zookeeper() == null ? "* * path:/\nanonymous * path:/\n" : "");
     }
 
     /**

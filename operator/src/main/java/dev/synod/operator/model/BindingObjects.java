@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BindingObjects {
     private static final String NAMESPACE = "SYNOD_NAMESPACE";
+    private static final String DEFAULT_NAMESPACE = "SYNOD_DEFAULT_NAMESPACE";
 
     private BindingObjects() {}
 
@@ -42,7 +43,7 @@ public final class BindingObjects {
                 "SYNOD_MEMBERS", agent.members(),
                 NAMESPACE, agent.synodNamespace()));
         if (isSeparate) {
-            data.put("SYNOD_DEFAULT_NAMESPACE", agent.synodNamespace());
+            data.put(DEFAULT_NAMESPACE, agent.synodNamespace());
         }
         return Flagger.exempt(new ConfigMapBuilder().withMetadata(meta(binding)).withData(data).build());
     }
@@ -50,6 +51,11 @@ public final class BindingObjects {
     /** The Synod namespace in stored settings; null if they have none. */
     public static @Nullable String synodNamespace(ConfigMap settings) {
         return settings.getData() == null ? null : settings.getData().get(NAMESPACE);
+    }
+
+    /** Whether these settings give a Synod namespace to requests that name none. */
+    public static boolean hasDefaultNamespace(ConfigMap settings) {
+        return settings.getData() != null && settings.getData().containsKey(DEFAULT_NAMESPACE);
     }
 
     private static ObjectMeta meta(CoordinationBinding binding) {

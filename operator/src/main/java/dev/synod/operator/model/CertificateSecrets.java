@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Stores the certificates of a cluster in Secrets. */
@@ -38,6 +39,8 @@ public final class CertificateSecrets {
 
     /** The file from which members read {@code spec.agents.allow}. */
     private static final String ALLOWED_AGENTS = "allowed-agents";
+    /** Begins a line of that file that reserves a Synod namespace, and admits nobody. */
+    private static final String NOBODY = "- - ";
 
     private CertificateSecrets() {}
 
@@ -138,7 +141,7 @@ public final class CertificateSecrets {
         Secret secret = annotated(ClusterSecrets.tls(desired, name, credentials.own(), credentials.trusted()),
                 Map.of(WRITTEN, credentials.written().toString()));
         if (name.equals(desired.names().memberTls())) {
-            return withAllowedAgents(secret, desired.agents());
+            return withAllowedAgents(secret, desired.teams());
         }
         return name.equals(desired.names().operatorTls()) ? secret : Flagger.exempt(secret);
     }
@@ -153,22 +156,29 @@ public final class CertificateSecrets {
     }
 
     /** The Secret of the members with a line for each team. A separate team has three columns. */
-    public static Secret withAllowedAgents(Secret ofMembers, Agents agents) {
+    public static Secret withAllowedAgents(Secret ofMembers, Teams teams) {
         SecretBuilder secret = new SecretBuilder(ofMembers).removeFromData(ALLOWED_AGENTS);
-        String lines = agents.allow().stream()
-                .map(team -> team.namespace() + " " + team.agent()
-                        + (team.synodNamespace() == null ? "" : " " + team.synodNamespace()) + "\n")
-                .sorted().collect(Collectors.joining());
+        Stream<String> accepted = teams.accepted().allow().stream().map(team -> team.namespace() + " "
+                + team.agent() + (team.synodNamespace() == null ? "" : " " + team.synodNamespace()));
+        String lines = Stream.concat(accepted, teams.reserved().stream().map(name -> NOBODY + name))
+                .map(line -> line + "\n").sorted().collect(Collectors.joining());
         return (lines.isEmpty() ? secret : secret.addToData(ALLOWED_AGENTS, encoded(lines))).build();
     }
 
     /** The teams that the Secret of the members lists, by their Kubernetes namespaces. */
     public static Map<String, Agents.Allowed> allowedAgents(Secret ofMembers) {
         Map<String, Agents.Allowed> allowed = new TreeMap<>();
-        text(ofMembers, ALLOWED_AGENTS).lines().map(line -> line.split(" ", 3))
+        text(ofMembers, ALLOWED_AGENTS).lines().filter(line -> !line.startsWith(NOBODY))
+                .map(line -> line.split(" ", 3))
                 .filter(words -> words.length >= 2).forEach(words -> allowed.put(words[0],
                         new Agents.Allowed(words[0], words[1], words.length == 3 ? words[2] : null)));
         return allowed;
+    }
+
+    /** The Synod namespaces in the Secret of the members, also those of removed teams. */
+    public static Stream<String> synodNamespaces(Secret ofMembers) {
+        return text(ofMembers, ALLOWED_AGENTS).lines().map(line -> line.split(" ", 3))
+                .filter(words -> words.length == 3).map(words -> words[2]);
     }
 
     private static Secret annotated(Secret secret, Map<String, String> annotations) {

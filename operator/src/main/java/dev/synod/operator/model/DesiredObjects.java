@@ -35,11 +35,11 @@ import java.util.TreeMap;
  * @param noted size in bytes of the state for which members need memory, as recorded for the cluster; empty
  *     before the cluster is created, and then the spec counts
  * @param settings the settings of the operator
- * @param agents the namespaces that get certificates and that the members accept; see {@link Teams}
+ * @param teams the namespaces that get certificates and that the members accept
  */
 public record DesiredObjects(
         Names names, OwnerReference owner, CoordinationClusterSpec spec, String image, String restart,
-        OptionalLong noted, OperatorSettings settings, Agents agents) {
+        OptionalLong noted, OperatorSettings settings, Teams teams) {
     /** The label with the name of the cluster that Argo CD may also use for the name of an application. */
     static final String INSTANCE = "app.kubernetes.io/instance";
 
@@ -62,28 +62,33 @@ public record DesiredObjects(
                 : annotations.getOrDefault(Annotations.RESTART, "");
         return new DesiredObjects(Names.of(cluster), owner, cluster.getSpec(),
                 asked == null ? pinnedImage.orElse(settings.sidecarImage()) : asked, restart,
-                OptionalLong.empty(), settings, cluster.getSpec().agents());
+                OptionalLong.empty(), settings, Teams.of(cluster.getSpec().agents().allow()));
     }
 
     /** Returns the same with memory for a state of this size, whatever the spec contains. */
     public DesiredObjects provisionedFor(OptionalLong stateBytes) {
-        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, agents);
+        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, teams);
     }
 
     /** Returns the same with another image of the sidecar than in the spec. */
     public DesiredObjects keeping(String other) {
-        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, agents);
+        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, teams);
     }
 
     /** Returns the same with other namespaces than in {@code spec.agents.allow}. */
-    public DesiredObjects allowing(Agents other) {
+    public DesiredObjects allowing(Teams other) {
         return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other);
+    }
+
+    /** The teams that the members accept. */
+    public Agents agents() {
+        return teams.accepted();
     }
 
     /** Returns the same without the priority class of the operator. */
     public DesiredObjects withoutDefaultPriority() {
         return new DesiredObjects(names, owner, spec, image, restart, noted, settings.withPriorityClass(""),
-                agents);
+                teams);
     }
 
     /** Whether members get that class. An application in their pods must not outrank others by it. */

@@ -24,23 +24,39 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>{@code synodNamespace} of its entry, as soon as that cuts nobody off.
  *   <li>What the team has had before. For a team of release 0.10.0, that is none.
- *   <li>None, if a rule names the team for the shared Synod namespace: it shares locks with others there.
- *   <li>The name of its Kubernetes namespace, or {@code team.NAME} if others use that name.
+ *   <li>The name of its Kubernetes namespace, or {@code team.NAME} if others use that name, or may use it.
  * </ol>
+ *
+ * <p>If a team may expect other names than those of the last step, it waits until its entry has the field.
  */
 public final class TeamChoice {
     /** The Synod namespace of a request that names none. Members never reserve it for a team. */
-    private static final String DEFAULT = "default";
+    static final String DEFAULT = "default";
+
     private static final int NAME_MAX = 63;
 
     private final CoordinationClusterSpec spec;
     private final Situation situation;
     private final Map<String, Allowed> listed;
     private final Map<String, Optional<String>> known;
+    private final Set<String> forgotten;
+    private final Origin origin;
     /** The teams without their own Synod namespace. */
     private final Set<String> sharing = new HashSet<>();
     /** By team, why the value in its entry is not applied. */
     private final Map<String, String> delays = new TreeMap<>();
+    /** By team that waits for the field, its likely values. */
+    private final Map<String, String> undecided = new TreeMap<>();
+
+    /** Whether a cluster has the data of an earlier one. */
+    public enum Origin {
+        /** It has started empty. */
+        EMPTY,
+        /** A restore or an adoption of volumes has not ended yet. */
+        PENDING,
+        /** It was restored or recovered, or has adopted volumes. */
+        EARLIER
+    }
 
     /**
      * What a pass knows about the cluster.
@@ -54,11 +70,13 @@ public final class TeamChoice {
             boolean allReadRules) {}
 
     private TeamChoice(CoordinationClusterSpec spec, Situation situation, Map<String, Allowed> listed,
-            Map<String, Optional<String>> known) {
+            Map<String, Optional<String>> known, Set<String> forgotten, Origin origin) {
         this.spec = spec;
         this.situation = situation;
         this.listed = listed;
         this.known = known;
+        this.forgotten = forgotten;
+        this.origin = origin;
     }
 
     /**
@@ -66,16 +84,19 @@ public final class TeamChoice {
      *
      * @param listed the teams that the members accept so far
      * @param known all teams that they have ever accepted, as in the {@link TeamRecord}
+     * @param forgotten the teams that may have data from an earlier cluster, in an unknown Synod namespace
      */
     public static Teams of(CoordinationClusterSpec spec, Situation situation, Map<String, Allowed> listed,
-            Map<String, Optional<String>> known) {
-        TeamChoice choice = new TeamChoice(spec, situation, listed, known);
+            Map<String, Optional<String>> known, Set<String> forgotten, Origin origin) {
+        TeamChoice choice = new TeamChoice(spec, situation, listed, known, forgotten, origin);
         List<Allowed> accepted = choice.accepted();
         Situation fresh = new Situation(situation.shared(), Map.of(), true, true);
-        Set<Allowed> fromSpec = Set.copyOf(new TeamChoice(spec, fresh, Map.of(), Map.of()).accepted());
+        Set<Allowed> fromSpec = Set
+                .copyOf(new TeamChoice(spec, fresh, Map.of(), Map.of(), Set.of(), Origin.EMPTY).accepted());
         List<Allowed> notInSpec = accepted.stream().filter(team -> team.synodNamespace() != null
                 && !fromSpec.contains(team) && !choice.delays.containsKey(team.namespace())).toList();
-        return new Teams(new Agents(accepted), List.copyOf(choice.delays.values()), notInSpec);
+        return new Teams(new Agents(accepted), List.copyOf(choice.delays.values()), notInSpec,
+                choice.undecided, List.of());
     }
 
     private List<Allowed> accepted() {
@@ -97,13 +118,7 @@ public final class TeamChoice {
     }
 
     private boolean shares(Allowed entry) {
-        if (entry.synodNamespace() != null) {
-            return false;
-        }
-        return known.containsKey(entry.namespace())
-                ? ownOf(entry) == null
-                : spec.access().rules().stream().anyMatch(rule -> rule.namespace().equals(situation.shared())
-                        && rule.clients().contains(AccessRule.AGENT + entry.agent()));
+        return entry.synodNamespace() == null && known.containsKey(entry.namespace()) && ownOf(entry) == null;
     }
 
     /** The Synod namespace that a team has had so far; null if it is new, or has had none. */
@@ -134,8 +149,7 @@ public final class TeamChoice {
         }
         boolean hasShared = known.containsKey(team) && ownOf(entry) == null;
         // With enforced rules, the others have only what a rule gives them, and they keep that.
-        boolean isHarmless = asked.equals(DEFAULT) || (situation.allReadRules()
-                && !spec.access().rules().isEmpty() && spec.access().mode() != Access.Mode.Audit);
+        boolean isHarmless = asked.equals(DEFAULT) || (situation.allReadRules() && enforcesRules());
         if (hasShared && listed.containsKey(team) && !situation.allSeparate()) {
             delays.put(team, "%s gets %s when all members respond, and run release 0.11.0 or later"
                     .formatted(team, asked));
@@ -155,7 +169,7 @@ public final class TeamChoice {
     private Optional<Allowed> line(Allowed entry, Set<String> taken) {
         String team = entry.namespace();
         if (sharing.contains(team)) {
-            // A new team, or a new name, would have all rights at a member that lacks the rules of the spec.
+            // A team that returns, or a new name, would have all rights at a member that lacks the rules.
             return situation.allReadRules()
                     ? Optional.of(new Allowed(team, entry.agent()))
                     : Optional.ofNullable(listed.get(team)).map(line -> new Allowed(team, line.agent()));
@@ -164,19 +178,57 @@ public final class TeamChoice {
                 ? ownOf(entry)
                 : entry.synodNamespace();
         if (own == null && entry.synodNamespace() == null && !lacksBindings()) {
-            own = unused(entry, taken);
-            taken.add(own);
+            own = ofNewTeam(entry, taken);
         }
         return own == null ? Optional.empty() : Optional.of(new Allowed(team, entry.agent(), own));
     }
 
+    /** Chooses a Synod namespace, and adds it to the taken ones; null if the team has to wait. */
+    private @Nullable String ofNewTeam(Allowed entry, Set<String> taken) {
+        String team = entry.namespace();
+        // Without enforced rules, the code of a team that is not separate can use any Synod namespace.
+        boolean mayBeUsed = !sharing.isEmpty() && !enforcesRules();
+        String name = mayBeUsed || taken.contains(team) ? dotted(team, taken) : team;
+        if (forgotten.contains(team)) {
+            if (origin == Origin.EARLIER) {
+                undecided.put(team, """
+                        the cluster has restored data, but no record of %s: use the Synod namespace that it \
+                        has had, usually %s if it is from release 0.10.0, or else %s"""
+                        .formatted(team, situation.shared(), name));
+            }
+        } else if (isNamedForShared(entry)) {
+            undecided.put(team, """
+                    a rule gives %s names in %s: use %2$s to share all names there, or %s to have its own"""
+                    .formatted(team, situation.shared(), name));
+        } else if (!sharing.isEmpty() && !taken.contains(team) && isGivenToOthers(team, entry)) {
+            undecided.put(team, """
+                    a rule gives others names in %s: use %1$s if these are the names of that team, or else \
+                    %s""".formatted(team, dotted(team, taken)));
+        } else {
+            taken.add(name);
+            return name;
+        }
+        return null;
+    }
+
+    private boolean enforcesRules() {
+        return !spec.access().rules().isEmpty() && spec.access().mode() != Access.Mode.Audit;
+    }
+
     /** No Kubernetes namespace has a dot, so no later team has such a name as its first choice. */
-    private String unused(Allowed entry, Set<String> taken) {
-        String name = entry.namespace();
-        for (int attempt = 1; taken.contains(name) || isGivenToOthers(name, entry); attempt++) {
-            name = shortened((attempt == 1 ? "team." : "team" + attempt + ".") + entry.namespace());
+    private static String dotted(String team, Set<String> taken) {
+        String name = shortened("team." + team);
+        for (int attempt = 2; taken.contains(name); attempt++) {
+            name = shortened("team" + attempt + "." + team);
         }
         return name;
+    }
+
+    /** In release 0.10.0, such a rule meant that the team shares locks with others there. */
+    private boolean isNamedForShared(Allowed entry) {
+        return spec.access().rules().stream().filter(rule -> rule.namespace().equals(situation.shared()))
+                .anyMatch(rule -> rule.clients().contains(AccessRule.AGENT + entry.agent())
+                        || (!sharing.isEmpty() && rule.clients().contains("*")));
     }
 
     private boolean isGivenToOthers(String name, Allowed entry) {

@@ -6,6 +6,8 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -13,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ConfigMap that remembers the Synod namespace of each team, also of a removed one. It has a line
- * {@code NAMESPACE SYNOD-NAMESPACE} for a separate team, and {@code NAMESPACE} for any other.
+ * {@code NAMESPACE SYNOD-NAMESPACE} for a separate team, and {@code NAMESPACE} for any other. A second
+ * field lists the teams that came with restored data, and whose Synod namespace is not known yet.
  *
  * <p>The values of a team outlive the cluster, on volumes and in backups. So the ConfigMap has no owner, and
  * none of the labels by which a restore leaves out the objects of the operator, or Argo CD prunes them.
@@ -23,6 +26,7 @@ public final class TeamRecord {
     static final int TEAMS_MAX = 4_096;
 
     private static final String FIELD = "teams";
+    private static final String FORGOTTEN = "unknown";
     private static final Pattern LINE = Pattern.compile("([-a-z0-9]{1,63})(?: ([A-Za-z0-9._-]{1,63}))?");
 
     private TeamRecord() {}
@@ -44,13 +48,20 @@ public final class TeamRecord {
         return teams;
     }
 
+    /** The teams that wait because their Synod namespace was not restored. */
+    public static Set<String> forgotten(ConfigMap stored) {
+        String teams = stored.getData() == null ? "" : stored.getData().getOrDefault(FORGOTTEN, "");
+        return teams.lines().collect(Collectors.toSet());
+    }
+
     /**
      * The desired ConfigMap, with all that others have added to the existing one.
      *
      * @param earlier all teams that were known before
+     * @param forgotten the teams whose Synod namespace was not restored
      */
     public static ConfigMap configMap(Names names, @Nullable ConfigMap stored, Teams current,
-            Map<String, Optional<String>> earlier) {
+            Map<String, Optional<String>> earlier, Set<String> forgotten) {
         Map<String, Optional<String>> teams = new LinkedHashMap<>();
         current.accepted().allow()
                 .forEach(team -> teams.put(team.namespace(), Optional.ofNullable(team.synodNamespace())));
@@ -63,6 +74,12 @@ public final class TeamRecord {
                 : new ConfigMapBuilder().withNewMetadata().withName(names.teams())
                         .withNamespace(names.namespace()).addToLabels(Labels.TEAMS_OF, names.cluster())
                         .endMetadata();
+        Set<String> waiting = new TreeSet<>(forgotten);
+        waiting.removeAll(teams.keySet());
+        record.removeFromData(FORGOTTEN);
+        if (!waiting.isEmpty()) {
+            record.addToData(FORGOTTEN, String.join("\n", waiting));
+        }
         return record.addToData(FIELD, lines).build();
     }
 }

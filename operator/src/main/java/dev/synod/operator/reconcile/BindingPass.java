@@ -107,6 +107,12 @@ final class BindingPass {
             return new Result(status(allowed, Truth.False, UnreadableObjects.REASON,
                     UnreadableObjects.message(binding.getKind(), unreadable), null), new Outcome.Again(WAIT));
         }
+        String likely = tools.secrets().undecided(cluster.names(), cluster.uid(), namespace).orElse(null);
+        if (likely != null) {
+            return waiting(allowed, TeamReport.UNDECIDED, """
+                    ask the owners of the cluster %s to set spec.agents.allow[].synodNamespace for this \
+                    team, because %s""".formatted(named, likely));
+        }
         AgentSecrets.Found found =
                 tools.secrets().find(cluster.names(), cluster.uid(), entry, served() == null);
         if (!found.isRead() && served() != null) { // this operator has just become active

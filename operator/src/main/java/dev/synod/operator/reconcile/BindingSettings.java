@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, ClusterOffer cluster,
         Agents.Allowed entry, @Nullable String own) {
     private static final String CHANGED = "NamespaceChanged";
+    private static final String DEFAULT = "default";
 
     /**
      * Why the binding is not ready.
@@ -48,9 +49,24 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         ConfigMap settings = BindingObjects.settings(binding, agent, isSeparate());
         Refusal refusal = ofChange(wanted, settings);
         if (refusal == null) {
-            keeper.keepSettings(binding, settings);
+            keeper.keepSettings(binding, mustKeepDefault(wanted, settings)
+                    ? BindingObjects.settings(binding, agent, false)
+                    : settings);
         }
         return refusal;
+    }
+
+    /** A restarted agent must send requests that name no Synod namespace where the running ones send them. */
+    private boolean mustKeepDefault(String wanted, ConfigMap settings) {
+        return isSeparate() && !wanted.equals(DEFAULT) && cluster.grants(entry, DEFAULT)
+                && keeper.lacksDefaultNamespace(binding, settings) && keeper.hasPods(binding);
+    }
+
+    /** Whether the pods of a deleted binding may still work in another Synod namespace. */
+    private boolean mayRunElsewhere(String wanted) {
+        boolean hasOnlyThis =
+                wanted.equals(own) && cluster.grantedTo(entry).stream().allMatch(wanted::equals);
+        return !hasOnlyThis && keeper.hasEarlierPods(binding);
     }
 
     private @Nullable Refusal ofChange(String wanted, ConfigMap settings) {
@@ -60,7 +76,7 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         // Deleting the ConfigMap does not end the wait.
         boolean waits =
                 status != null && status.conditions().stream().anyMatch(it -> it.reason().equals(CHANGED));
-        if (used == null ? !waits : used.equals(wanted)) {
+        if (used == null ? !waits && !mayRunElsewhere(wanted) : used.equals(wanted)) {
             return null;
         }
         // The cluster has lost its record of the team, or the binding is in a copy of its namespace. The team
@@ -76,9 +92,9 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         return served == null && !keeper.hasPods(binding)
                 ? null
                 : new Refusal(CHANGED, """
-                        the cluster has changed the Synod namespace of this binding to %s. Old and new pods \
-                        would hold the same locks in two places, so it applies when no pod with the label \
-                        %s=%s runs: stop these pods"""
+                        this binding gets the Synod namespace %s, but its pods may use another one. Old and \
+                        new pods would hold the same locks in two places, so it applies when no pod with the \
+                        label %s=%s runs: stop these pods"""
                         .formatted(wanted, AgentPod.AGENT_OF, binding.getMetadata().getName()), true);
     }
 }

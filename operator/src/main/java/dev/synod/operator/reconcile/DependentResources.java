@@ -8,11 +8,14 @@ import dev.synod.operator.act.TeamKeeper;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.AccessObjects;
+import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.TeamChoice;
+import dev.synod.operator.model.TeamChoice.Origin;
 import dev.synod.operator.model.Teams;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObservedObjects;
+import dev.synod.operator.plan.Latch;
 import dev.synod.operator.plan.Slot;
 import dev.synod.operator.tls.Authorities;
 import dev.synod.operator.tls.KeyMaterial;
@@ -32,6 +35,7 @@ final class DependentResources {
     private final Reading read;
     private final DesiredObjects desired;
     private final List<RuntimeException> failures = new ArrayList<>();
+    private @Nullable Boolean keepsPortOpen;
 
     /**
      * The result.
@@ -40,11 +44,13 @@ final class DependentResources {
      * @param authorities the signers of members' own certificates; null if this pass issues none
      * @param agentNamespace the Synod namespace for agents; null if it was not written
      * @param teams those in the Secret of the members; null if it was not written
+     * @param keepsPortOpen whether a port stays open as in release 0.10.0; null if no rules were written
      * @param failures of all writes, in order
      */
     record Kept(
             SecretKeeper.@Nullable Keys keys, @Nullable Authorities authorities,
-            @Nullable String agentNamespace, @Nullable Teams teams, List<RuntimeException> failures) {
+            @Nullable String agentNamespace, @Nullable Teams teams, @Nullable Boolean keepsPortOpen,
+            List<RuntimeException> failures) {
         /** The first failure that is not a conflict; null if there is none. */
         @Nullable
         RuntimeException failure() {
@@ -81,7 +87,7 @@ final class DependentResources {
             }
         }
         if (objects == null || !read.usable()) {
-            return new Kept(null, null, null, null, List.copyOf(failures));
+            return new Kept(null, null, null, null, null, List.copyOf(failures));
         }
         String agentNamespace = read.mayChange() ? attempt(() -> keepObjects(objects)) : null;
         boolean renews = read.mayChange() || mustLast(objects);
@@ -90,13 +96,13 @@ final class DependentResources {
         SecretKeeper.Keys keys =
                 renewed == null ? attempt(() -> tools.secrets().read(desired.names())) : renewed;
         return new Kept(keys, renews ? tools.secrets().authorities(desired.names()) : null, agentNamespace,
-                renewed == null ? null : teams, List.copyOf(failures));
+                renewed == null ? null : teams, keepsPortOpen, List.copyOf(failures));
     }
 
     /** Returns the Synod namespace for agents. */
     private String keepObjects(ObservedObjects objects) {
         tools.secrets().checkVolumeKey(desired);
-        tools.objects().keep(desired, objects);
+        keepsPortOpen = tools.objects().keep(desired, objects);
         return tools.objects().keepAgentNamespace(desired, objects,
                 cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
     }
@@ -109,8 +115,26 @@ final class DependentResources {
     private @Nullable Teams keepTeams(ObservedObjects objects, @Nullable String shared) {
         boolean isCreated = objects.bootstrap() != null || objects.voters() != null;
         TeamKeeper keeper = tools.secrets().teams(cluster, desired, isCreated);
-        Teams kept = attempt(() -> keeper.keep(shared == null ? null : situation(objects, shared)));
+        Teams kept = attempt(
+                () -> keeper.keep(shared == null ? null : situation(objects, shared), origin(objects)));
         return kept == null ? attempt(keeper::withoutNew) : kept;
+    }
+
+    private Origin origin(ObservedObjects objects) {
+        boolean restores = desired.spec().bootstrap().restore() != null;
+        Latch latch = objects.record().map(BootstrapRecord::latch).orElse(null);
+        if (latch == null) {
+            return restores || !objects.claims().isEmpty() ? Origin.PENDING : Origin.EMPTY;
+        }
+        if (latch.restore() == Latch.Restore.RUNNING) {
+            return Origin.PENDING;
+        }
+        boolean wasRestored =
+                restores || (cluster.getStatus() != null && cluster.getStatus().restoreResult() != null);
+        // A recovery and an adoption record no initial voters.
+        return latch.initialised() && !latch.startedEmpty() && (wasRestored || latch.initial().isEmpty())
+                ? Origin.EARLIER
+                : Origin.EMPTY;
     }
 
     private TeamChoice.Situation situation(ObservedObjects objects, String shared) {
@@ -122,7 +146,7 @@ final class DependentResources {
     }
 
     private SecretKeeper.Keys keepSecrets(Teams teams) {
-        return tools.secrets().keep(desired.allowing(teams.accepted()),
+        return tools.secrets().keep(desired.allowing(teams),
                 read.mayChange() ? DesiredReader.renewal(cluster) : "", this::unproven);
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 /** Builds the condition that says whether members refuse every request that no access rule allows. */
 final class AccessReport {
     static final String TYPE = "AccessEnforced";
+    static final String KEPT_OPEN = "PortKeptOpen";
 
     private AccessReport() {}
 
@@ -27,6 +28,16 @@ final class AccessReport {
                 ? new Fact(Truth.True, "Enforced", "members refuse requests that no rule allows")
                 : new Fact(Truth.Unknown, "NotApplied",
                         "the spec is not applied to all pods yet, so some may still allow more");
+    }
+
+    /** The condition while a port stays as open as release 0.10.0 left it. */
+    static Fact keptOpen(CoordinationClusterSpec spec) {
+        boolean isForNames = spec.access().rules().isEmpty();
+        return new Fact(Truth.False, KEPT_OPEN, """
+                %s open to all clients, as in release 0.10.0. The next change of spec.access ends that, so \
+                with it add the rules that these clients need to %s""".formatted(
+                isForNames ? "keys, locks and elections are" : "ZooKeeper's port is",
+                isForNames ? "spec.access.rules" : "spec.access.zookeeper.rules"));
     }
 
     /** Up to release 0.10, rules for names have no effect on ZooKeeper's port. */

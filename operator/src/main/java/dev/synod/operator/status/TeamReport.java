@@ -16,6 +16,9 @@ public final class TeamReport {
     /** The reason of the condition NamesShared, for a cluster and for a binding. */
     public static final String REASON = "NoOwnNamespace";
 
+    /** The reason of a binding, and of an event of its cluster, while the team waits for the field. */
+    public static final String UNDECIDED = "NamespaceUnknown";
+
     static final String TYPE = CoordinationBindingStatus.NAMES_SHARED;
 
     private static final int NAMED_MAX = 10;
@@ -50,15 +53,23 @@ public final class TeamReport {
                 teams.delays().isEmpty() ? message : message + "; " + named(teams.delays(), "; ")));
     }
 
-    /** Names the teams that would lose their values if only the manifest and a backup were left. */
+    /** Asks for the Synod namespaces that the operator cannot know; empty if no team waits for one. */
+    public static Optional<String> undecided(Teams teams) {
+        return teams.undecided().isEmpty()
+                ? Optional.empty()
+                : Optional.of("some teams wait until you set spec.agents.allow[].synodNamespace: "
+                        + named(List.copyOf(teams.undecided().values()), "; "));
+    }
+
+    /** Names the teams whose values would be hard to find if only the manifest and a backup were left. */
     public static Optional<String> notInSpec(Teams teams) {
         List<String> values =
                 teams.notInSpec().stream().map(it -> it.synodNamespace() + " for " + it.namespace()).toList();
         return values.isEmpty()
                 ? Optional.empty()
                 : Optional.of("""
-                        a cluster that is restored from this spec alone would give some teams another Synod \
-                        namespace. Set spec.agents.allow[].synodNamespace to %s"""
+                        a cluster that is restored from this spec alone would not know the Synod namespace \
+                        of some teams. Set spec.agents.allow[].synodNamespace to %s"""
                         .formatted(named(values, ", ")));
     }
 

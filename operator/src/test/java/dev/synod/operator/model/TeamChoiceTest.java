@@ -30,7 +30,8 @@ final class TeamChoiceTest {
     private Teams choice(String allow, String rules) {
         String spec = "{sidecar: {namespace: members}, agents: {allow: [%s]}, access: {rules: [%s]}}";
         return TeamChoice.of(Clusters.spec(spec.formatted(allow, rules)),
-                new TeamChoice.Situation("shared", bound, allSeparate, allReadRules), listed, known);
+                new TeamChoice.Situation("shared", bound, allSeparate, allReadRules), listed, known,
+                Set.of(), TeamChoice.Origin.EMPTY);
     }
 
     private List<String> lines(String allow, String rules) {
@@ -56,7 +57,7 @@ final class TeamChoiceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"default", "members", "shared", "ruled", "asked", "bound", "left"})
+    @ValueSource(strings = {"default", "members", "shared", "asked", "bound", "left"})
     void aNewTeamDoesNotGetANameThatOthersUse(String name) {
         runs("old", null);
         bound = Map.of("old", Set.of("bound"));
@@ -77,20 +78,46 @@ final class TeamChoiceTest {
         String first = "n".repeat(62) + "1";
         String second = "n".repeat(62) + "2";
         String allow = "{namespace: %s, name: a}, {namespace: %s, name: a}";
-        String rules = rule("*", first) + "," + rule("*", second);
+        known.put("a", Optional.of(first));
+        known.put("b", Optional.of(second));
 
-        List<Allowed> teams = choice(allow.formatted(first, second), rules).accepted().allow();
+        List<Allowed> teams = choice(allow.formatted(first, second), "").accepted().allow();
 
         assertThat(teams).extracting(Allowed::synodNamespace).doesNotHaveDuplicates()
                 .allSatisfy(name -> assertThat(name).hasSize(63).startsWith("team.n"));
-        assertThat(choice(allow.formatted(second, first), rules).accepted().allow())
+        assertThat(choice(allow.formatted(second, first), "").accepted().allow())
                 .isEqualTo(teams.reversed());
     }
 
     @Test
-    void aNewTeamThatARuleNamesForTheSharedNamespaceStaysThere() {
-        assertThat(lines("{namespace: a}, {namespace: b}",
-                rule("agent:a", "shared") + "," + rule("*", "shared"))).containsExactly("a", "b b");
+    void aNewTeamThatARuleNamesForTheSharedNamespaceWaitsForTheField() {
+        String rules = rule("agent:a", "shared") + "," + rule("*", "shared");
+        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b b");
+        assertThat(choice("{namespace: a}", rules).undecided().get("a")).contains("use shared", "or a ");
+        assertThat(lines("{namespace: a, synodNamespace: shared}", rules)).containsExactly("a shared");
+
+        runs("old", null);
+        assertThat(choice("{namespace: old}, {namespace: b}", rules).undecided()).containsOnlyKeys("b");
+    }
+
+    @Test
+    void aRuleForOthersSharesTheNamesOfANewTeamUnlessOldTeamsMayUseThem() {
+        String rules = rule("agent:b", "a");
+        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("a a", "b b");
+
+        runs("b", null);
+        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b");
+        assertThat(choice("{namespace: a}, {namespace: b}", rules).undecided().get("a"))
+                .contains("use a if", "team.a");
+    }
+
+    @Test
+    void aNewTeamAvoidsItsPlainNameWhileOldTeamsMayUseAnyName() {
+        runs("old", null);
+        String allow = "{namespace: a}, {namespace: old}";
+
+        assertThat(lines(allow, "")).containsExactly("a team.a", "old");
+        assertThat(lines(allow, rule("agent:old", "shared"))).containsExactly("a a", "old");
     }
 
     @Test
@@ -102,7 +129,7 @@ final class TeamChoiceTest {
 
         assertThat(lines(allow, rule("agent:a", "shared"))).containsExactly("a a", "b", "c c");
         assertThat(lines(allow, rule("agent:c", "a"))).containsExactly("a a", "b", "c c");
-        assertThat(choice(allow, rule("agent:c", "a")).notInSpec()).extracting(Allowed::namespace)
+        assertThat(choice(allow, rule("agent:a", "shared")).notInSpec()).extracting(Allowed::namespace)
                 .containsExactly("a");
     }
 
@@ -154,6 +181,7 @@ final class TeamChoiceTest {
     @Test
     void onlyATeamThatIsNotSeparateWaitsForTheRules() {
         allReadRules = false;
+        known.put("a", Optional.empty());
 
         assertThat(lines("{namespace: a}, {namespace: b}", rule("agent:a", "shared"))).containsExactly("b b");
     }
@@ -163,7 +191,7 @@ final class TeamChoiceTest {
         IntStream.range(0, TeamRecord.TEAMS_MAX).forEach(it -> known.put("t" + it, Optional.empty()));
 
         assertThat(TeamRecord.read(TeamRecord.configMap(new Names("orders", "shop"), null,
-                choice("{namespace: a}", ""), known))).hasSize(TeamRecord.TEAMS_MAX)
+                choice("{namespace: a}", ""), known, Set.of()))).hasSize(TeamRecord.TEAMS_MAX)
                 .containsEntry("a", Optional.of("a"));
     }
 }

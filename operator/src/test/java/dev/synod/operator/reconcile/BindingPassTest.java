@@ -3,6 +3,7 @@ package dev.synod.operator.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.synod.crd.Agents;
 import dev.synod.crd.CoordinationBinding;
 import dev.synod.crd.CoordinationBindingSpec;
 import dev.synod.crd.CoordinationBindingStatus;
@@ -18,6 +19,7 @@ import dev.synod.operator.model.ClusterSecrets;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.model.Teams;
 import dev.synod.operator.plan.Latch;
 import dev.synod.operator.queue.Task;
 import dev.synod.operator.sources.ClusterOffer;
@@ -140,7 +142,8 @@ final class BindingPassTest {
 
     private void hasPod(String phase) {
         api.has("/api/v1/namespaces/billing/pods/app", new PodBuilder().withNewMetadata().withName("app")
-                .withNamespace("billing").addToLabels("synod.dev/agent-of", "locks").endMetadata()
+                .withNamespace("billing").addToLabels("synod.dev/agent-of", "locks")
+                .withCreationTimestamp(now.toString()).endMetadata()
                 .withNewStatus().withPhase(phase).endStatus().build());
     }
 
@@ -208,6 +211,54 @@ final class BindingPassTest {
 
         assertThat(reasonAfterPass(kept(SEPARATE))).isEqualTo("Ready");
         assertThat(variables()).containsEntry("SYNOD_DEFAULT_NAMESPACE", "bills");
+    }
+
+    private CoordinationCluster withRuleFor(String synodNamespace) {
+        CoordinationCluster cluster = kept(SEPARATE);
+        cluster.setSpec(Clusters.spec("""
+                agents: {allow: [%s]}
+                access: {rules: [{clients: ['agent:billing'], verbs: [read], namespace: %s}]}"""
+                .formatted(SEPARATE, synodNamespace)));
+        return cluster;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Running, x, 60, NamespaceChanged", "Running, '', 60, Ready", "Running, bills, 60, Ready",
+        "Pending, x, 60, Ready", "Running, x, -60, Ready"})
+    void aRecreatedBindingWaitsForPodsWithOtherNames(String phase, String rule, int age, String reason) {
+        hasPod(phase);
+        binding.getMetadata().setCreationTimestamp(now.plusSeconds(age).toString());
+        CoordinationCluster cluster = rule.isEmpty() ? kept(SEPARATE) : withRuleFor(rule);
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo(reason);
+        hasPod("Succeeded");
+        assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
+    }
+
+    @Test
+    void requestsThatNameNoNamespaceKeepReachingDefaultWhilePodsRunAndARuleAllowsIt() {
+        asksFor("bills");
+        reasonAfterPass(kept("{namespace: billing}"));
+        hasPod("Running");
+        CoordinationCluster cluster = withRuleFor("default");
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
+        assertThat(variables()).doesNotContainKey("SYNOD_DEFAULT_NAMESPACE");
+        hasPod("Succeeded");
+        reasonAfterPass(cluster);
+        hasPod("Running");
+        reasonAfterPass(cluster);
+        assertThat(variables()).containsEntry("SYNOD_DEFAULT_NAMESPACE", "bills");
+    }
+
+    @Test
+    void aTeamThatWaitsForTheFieldLearnsTheLikelyValues() {
+        CoordinationCluster cluster = cluster("{namespace: billing}", "0.11.0");
+        keepers.keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS).allowing(
+                new Teams(Agents.DEFAULT, List.of(), List.of(), Map.of("billing", "x or y"), List.of())), "");
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo("NamespaceUnknown");
+        assertThat(binding.getStatus().problem()).contains("spec.agents.allow[].synodNamespace", "x or y");
     }
 
     @Test

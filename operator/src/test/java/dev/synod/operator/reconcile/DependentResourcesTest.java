@@ -33,6 +33,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -46,9 +47,10 @@ final class DependentResourcesTest {
     private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
     private static final String SECRETS = "/api/v1/namespaces/shop/secrets/";
     private static final String RECORD = "/api/v1/namespaces/shop/configmaps/orders-synod-teams";
-    /** As in the guide of release 0.10.0, so the teams a and c are not separate. */
     private static final String RULES =
-            "access: {rules: [{clients: ['agent:a', 'agent:c'], verbs: [read], prefixes: [common/]}]}\n";
+            "access: {rules: [{clients: ['agent:a', 'agent:c'], verbs: [read], namespace: common}]}\n";
+    private static final String RESTORE =
+            "bootstrap: {restore: {ifMissing: Empty}}\nbackup: {persistentVolumeClaim: b}\n";
 
     private final ScriptedApi api = new ScriptedApi();
     private final MemberAdmin members = new MemberAdmin();
@@ -66,11 +68,13 @@ final class DependentResourcesTest {
     }
 
     @Test
-    void aNewTeamThatIsNotSeparateWaitsUntilEveryMemberReadsTheRules() {
+    void aReturningTeamThatIsNotSeparateWaitsUntilEveryMemberReadsTheRules() {
+        listedByTheLastRelease("c");
         CoordinationCluster open = teams("", "a", "b");
         allowedAfterPass(open);
         runs(0, open);
         runs(1, open);
+        api.has(SECRETS + "orders-client.c", null);
         CoordinationCluster limited = teams(RULES, "a", "c", "d");
 
         assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "d");
@@ -80,7 +84,7 @@ final class DependentResourcesTest {
         assertThat(api.stored()).doesNotContainKey(SECRETS + "orders-client.c");
 
         runs(0, limited);
-        assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "c", "d");
+        assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "c", "d", "-");
     }
 
     @Test
@@ -104,7 +108,7 @@ final class DependentResourcesTest {
         if (isListLost) {
             api.has(SECRETS + "orders-member-tls", null);
         }
-        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(Map.of("a", "a", "b", "b b"));
+        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(Map.of("a", "a", "b", "b team.b"));
         allowedAfterPass(teams("", "b"));
         assertThat(allowedAfterPass(teams("", "a", "b"))).as("allowed again").containsEntry("a", "a");
 
@@ -112,7 +116,7 @@ final class DependentResourcesTest {
         for (String version : List.of("0.10.0-SNAPSHOT", "null")) {
             asked.setStatus(status("members: [{name: o-0, version: 0.11.0}, {name: o-1, version: %s}]"
                     .formatted(version)));
-            assertThat(allowedAfterPass(asked)).isEqualTo(Map.of("a", "a"));
+            assertThat(allowedAfterPass(asked)).isEqualTo(Map.of("a", "a", "-", "- team.b"));
         }
         asked.setStatus(status("members: [{name: o-0, version: 0.11.0}]"));
         assertThat(allowedAfterPass(asked)).isEqualTo(Map.of("a", "a x"));
@@ -131,6 +135,50 @@ final class DependentResourcesTest {
                 .require().getMetadata();
         assertThat(record.getOwnerReferences()).isEmpty();
         assertThat(record.getLabels()).containsOnlyKeys(Labels.TEAMS_OF);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void teamsWithoutARecordWaitForTheFieldOnlyIfABackupWasRestored(boolean isEmpty) {
+        CoordinationCluster cluster = teams(RESTORE, "a, synodNamespace: x", "b");
+        Latch restoring = Latch.toRestore(UUID.randomUUID(), UUID.randomUUID());
+        assertThat(allowedAfterPass(cluster)).containsOnlyKeys("a");
+        has(cluster, restoring);
+        assertThat(undecided(cluster)).isEmpty();
+        assertThat(allowed()).containsOnlyKeys("a");
+
+        has(cluster, restoring.restored(isEmpty));
+        assertThat(undecided(cluster).containsKey("b")).isEqualTo(!isEmpty);
+        assertThat(allowed().containsKey("b")).isEqualTo(isEmpty);
+        assertThat(allowedAfterPass(teams(RESTORE, "a", "b, synodNamespace: default", "c")))
+                .isEqualTo(Map.of("a", "a x", "b", "b default", "c", "c c"));
+    }
+
+    @Test
+    void teamsWithoutARecordWaitAfterARecovery() {
+        CoordinationCluster cluster = teams("", "a");
+        has(cluster, new Latch(UUID.randomUUID(), List.of(), true));
+
+        assertThat(undecided(cluster).get("a")).contains("usually default", "or else a");
+    }
+
+    private Map<String, String> undecided(CoordinationCluster cluster) {
+        return Objects.requireNonNull(pass(cluster).teams()).undecided();
+    }
+
+    @Test
+    void theNamesOfARemovedTeamStayReservedWhileOthersAreNotSeparate() {
+        listedByTheLastRelease();
+        allowedAfterPass(teams("", "a", "b, synodNamespace: x"));
+        assertThat(allowedAfterPass(teams("", "a"))).isEqualTo(Map.of("a", "a", "-", "- x"));
+        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(Map.of("a", "a", "b", "b x"));
+        assertThat(allowedAfterPass(teams("", "c, synodNamespace: y"))).containsOnlyKeys("c");
+
+        allowedAfterPass(teams("", "a", "c"));
+        api.has(RECORD, new ConfigMapBuilder().withNewMetadata().withName("orders-synod-teams").endMetadata()
+                .build());
+        pass(teams("", "a", "c"));
+        assertThat(allowed()).as("without the record").containsEntry("-", "- x");
     }
 
     @Test
@@ -179,15 +227,22 @@ final class DependentResourcesTest {
 
     /** That release has written the line {@code a a}, and no record. */
     private void listedByTheLastRelease() {
-        CoordinationCluster cluster = teams("", "a");
+        listedByTheLastRelease("a");
+    }
+
+    private void listedByTheLastRelease(String team) {
+        CoordinationCluster cluster = teams("", team);
         Keepers.of(api.client, () -> now).keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS), "");
         isCreated(cluster);
     }
 
     private void isCreated(CoordinationCluster cluster) {
+        has(cluster, new Latch(UUID.randomUUID(), List.of(UUID.randomUUID()), true));
+    }
+
+    private void has(CoordinationCluster cluster, Latch latch) {
         api.has("/api/v1/namespaces/shop/configmaps/orders-bootstrap",
-                new BootstrapRecord(new Latch(UUID.randomUUID(), List.of(UUID.randomUUID()), true),
-                        SETTINGS.sidecarImage(), 1)
+                new BootstrapRecord(latch, SETTINGS.sidecarImage(), 1)
                         .toConfigMap(DesiredObjects.of(cluster, Optional.empty(), SETTINGS)));
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class TeamReportTest {
     private static final Allowed SEPARATE = new Allowed("billing", "billing", "bills");
     private static final Teams MIXED = new Teams(new Agents(List.of(SEPARATE, new Allowed("old", "old"))),
-            List.of("old gets x later"), List.of());
+            List.of("old gets x later"), List.of(), Map.of(), List.of());
 
     private static CoordinationClusterStatus status(@Nullable Teams teams,
             @Nullable CoordinationClusterStatus before) {
@@ -39,6 +39,17 @@ final class TeamReportTest {
                 .extracting(Condition::message).asString()
                 .contains("teams: old.", "Set synodNamespace", "old gets x later");
         assertThat(mixed.separateTeams()).isEqualTo(Map.of("billing", "bills"));
+    }
+
+    @Test
+    void aPortThatIsKeptOpenIsReportedAlsoAfterAPassThatFails() {
+        CoordinationClusterStatus open = new StatusBuilder(Clusters.desired("access: {zookeeper: {}}"), 1L,
+                Optional.empty(), Optional.of(false), Instant.EPOCH).keepingOpen(true).build(Optional.empty(),
+                        null, new PassResult.Decided(new Decision.Await(Reason.Bootstrapping, "")), null);
+
+        assertThat(List.of(open, status(null, open))).allSatisfy(status -> assertThat(status.conditions())
+                .filteredOn(it -> it.type().equals("AccessEnforced")).singleElement()
+                .matches(it -> !it.isTrue("AccessEnforced") && it.message().endsWith("spec.access.rules")));
     }
 
     @Test
