@@ -265,6 +265,22 @@ final class SeparateTeamsTest {
     }
 
     @Test
+    void aSeparateTeamMustLeaveRoomForTheLabelOfItsNamespace() {
+        var request = CreateSessionRequest.newBuilder();
+        for (int i = 1; i < 16; i++) {
+            request.putLabels("label" + i, "");
+        }
+        var ofSeparate = SessionServiceGrpc.newBlockingStub(shipping.channel);
+        assertThat(ofSeparate.createSession(request.build()).getSessionNumber()).isPositive();
+
+        request.putLabels("label16", "");
+        assertThatThrownBy(() -> ofSeparate.createSession(request.build()))
+                .hasMessageContainingAll("INVALID_ARGUMENT", "at most 15", "synod.dev/namespace");
+        assertThat(SessionServiceGrpc.newBlockingStub(old.channel).createSession(request.build())
+                .getSessionNumber()).isPositive();
+    }
+
+    @Test
     void aTeamBecomesSeparateWithoutARestart() throws Exception {
         Team moving = team("moving", "");
         assertThat(ask(moving, "PUT", "/v1/values/moved", "")).startsWith("200");
@@ -304,6 +320,7 @@ final class SeparateTeamsTest {
 
         assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/teams");
         assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/legacy");
+        assertThat(neighbour.getState().isConnected()).isTrue();
         ZooKeeper separate = connect(shipping, "");
         assertThatThrownBy(() -> separate.getData("/legacy", false, null))
                 .isInstanceOf(NoAuthException.class);

@@ -291,6 +291,44 @@ final class ZooKeeperRightsTest {
     }
 
     @Test
+    void forbiddenWatchesReportNothingAfterAReconnection() throws Exception {
+        createOwnNode();
+        for (AddWatchMode mode : AddWatchMode.values()) {
+            team = connect(teamPort, "of-billing");
+            write(RULES + "TEAM read path:/");
+            awaitTeamReads("/secret", true);
+            team.addWatch("/teams", watcher, mode);
+            write(RULES);
+            awaitTeamReads("/secret", false);
+            team.getTestable().closeSocket();
+            awaitTeamReads("/teams/billing", true);
+
+            admin.create("/teams/" + mode, null, OPEN, PERSISTENT);
+
+            await().atMost(Cluster.PATIENCE).until(() -> !team.getState().isAlive());
+            assertThat(events).isEmpty();
+        }
+    }
+
+    @Test
+    void aResumedSessionWaitsForARightThatTheMemberDoesNotKnowYet() throws Exception {
+        ZooKeeper first = connect(memberPort, "of-admin");
+        first.create("/secret/lock", null, OPEN, EPHEMERAL);
+        first.getTestable().injectSessionExpiration(); // only in the client, which then never reconnects
+        team = open(new ZooKeeper("127.0.0.1:" + teamPort, TIMEOUT_MILLIS, event -> {}, first.getSessionId(),
+                first.getSessionPasswd()));
+        team.addAuthInfo("token", "of-billing".getBytes(StandardCharsets.UTF_8));
+        awaitTeamReads("/shared", true);
+
+        write(RULES + "TEAM read,write path:/secret");
+        awaitTeamReads("/secret", true);
+        assertThat(team.getEphemerals("/")).containsExactly("/secret/lock");
+
+        write(RULES);
+        await().atMost(Cluster.PATIENCE).until(() -> !team.getState().isAlive());
+    }
+
+    @Test
     void aSessionThatIsStillAllowedOutlastsNewRulesAndAReconnection() throws Exception {
         createOwnNode();
         team.create("/teams/billing/mine", null, OPEN, EPHEMERAL);

@@ -11,20 +11,23 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one process and their rights. Call it on the event loop, except {@link #refresh}. */
 public final class Access {
     private final Tokens tokens;
     private final @Nullable AccessFile file;
+    private final RuleLag lag;
     private final Needs needs = new Needs();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile TeamRights ofTeams = new TeamRights(Rules.OPEN, Teams.NONE);
     private volatile boolean servesPaths;
 
-    private Access(Tokens tokens, @Nullable AccessFile file) {
+    private Access(Tokens tokens, @Nullable AccessFile file, LongSupplier nanos) {
         this.tokens = tokens;
         this.file = file;
+        this.lag = new RuleLag(nanos);
     }
 
     /**
@@ -34,7 +37,7 @@ public final class Access {
      * @throws IllegalArgumentException if the file contains no token
      */
     public static Access toAll(@Nullable Path tokenFile) {
-        return new Access(new Tokens(tokenFile, null, System::nanoTime), null);
+        return new Access(new Tokens(tokenFile, null, System::nanoTime), null, System::nanoTime);
     }
 
     /**
@@ -47,9 +50,15 @@ public final class Access {
      */
     public static Access of(@Nullable Path tokenFile, @Nullable Path clientTokens,
             @Nullable Path accessFile) throws StartException {
+        return of(tokenFile, clientTokens, accessFile, System::nanoTime);
+    }
+
+    /** Like {@link #of(Path, Path, Path)}, with a clock. */
+    public static Access of(@Nullable Path tokenFile, @Nullable Path clientTokens, @Nullable Path accessFile,
+            LongSupplier nanos) throws StartException {
         try {
-            return new Access(new Tokens(tokenFile, clientTokens, System::nanoTime),
-                    accessFile == null ? null : new AccessFile(accessFile));
+            return new Access(new Tokens(tokenFile, clientTokens, nanos),
+                    accessFile == null ? null : new AccessFile(accessFile), nanos);
         } catch (IllegalArgumentException e) {
             throw new StartException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         } catch (WrongRuleException e) {
@@ -64,7 +73,10 @@ public final class Access {
 
     /** Reads the rules again if their file has changed. May block: not on the event loop. */
     public void refresh() {
+        lag.forgetOld();
+        Rules before = rules();
         if (file != null && file.refresh()) {
+            lag.replaced(new TeamRights(before, teams()));
             listeners.forEach(Runnable::run);
         }
     }
@@ -72,6 +84,7 @@ public final class Access {
     /** Puts a list of teams into force. The agents of other Kubernetes namespaces have no rights. */
     public void admit(Teams teams) {
         if (!teams.equals(ofTeams.teams())) {
+            lag.replaced(new TeamRights(rules(), teams()));
             ofTeams = new TeamRights(rules(), teams);
             listeners.forEach(Runnable::run);
         }
@@ -80,6 +93,16 @@ public final class Access {
     /** The teams that are in force. */
     public Teams teams() {
         return ofTeams.teams();
+    }
+
+    /** Whether the client is an agent of a separate team. */
+    public boolean isSeparate(Caller caller) {
+        return ofTeams.isSeparate(caller);
+    }
+
+    /** What this process knows about rights that other members may have earlier. */
+    public RuleLag lag() {
+        return lag;
     }
 
     private Rules rules() {
@@ -143,9 +166,6 @@ public final class Access {
     /** The current rights of a client. */
     public Rights rightsOf(Caller caller) {
         Rules rules = rules();
-        if (caller.namespace().isEmpty()) {
-            return caller.key() == Caller.MEMBER.key() ? Rights.ALL : rules.of(caller);
-        }
         if (!ofTeams.follow(rules)) {
             ofTeams = new TeamRights(rules, ofTeams.teams());
         }

@@ -39,6 +39,11 @@ public final class CallCheck {
         return denial(caller, rights, request);
     }
 
+    /** Whether this member would have served the call a short time ago; see {@link RuleLag#had}. */
+    public boolean wasServed(Caller caller, Message request) {
+        return access.lag().had(caller, rights -> denial(caller, rights.enforced(), request) == null);
+    }
+
     private @Nullable String denial(Caller caller, Rights rights, Message request) {
         mode = rights.mode();
         needs.begin(rights);

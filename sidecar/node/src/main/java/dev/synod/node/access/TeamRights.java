@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The rights of teams under one set of rules and one list of teams. Used on the event loop. */
 final class TeamRights {
@@ -23,9 +25,9 @@ final class TeamRights {
         Set<String> separate = teams.separate();
         this.rules = rules;
         this.teams = teams;
-        this.hasSeparate = !separate.isEmpty();
-        this.closed =
-                separate.stream().filter(own -> !own.equals(SHARED)).collect(Collectors.toUnmodifiableSet());
+        this.closed = Stream.concat(separate.stream(), teams.closed().stream())
+                .filter(own -> !own.equals(SHARED)).collect(Collectors.toUnmodifiableSet());
+        this.hasSeparate = !separate.isEmpty() || !closed.isEmpty();
     }
 
     Teams teams() {
@@ -37,13 +39,31 @@ final class TeamRights {
         return rules == current;
     }
 
+    /** The rights of any client. */
+    Rights of(Caller caller) {
+        if (caller.namespace().isEmpty()) {
+            return caller.key() == Caller.MEMBER.key() ? Rights.ALL : rules.of(caller);
+        }
+        return ofTeam(caller);
+    }
+
+    /** Whether the client is an agent of a separate team. */
+    boolean isSeparate(Caller caller) {
+        String own = caller.namespace().isEmpty() ? null : synodNamespace(caller);
+        return own != null && !own.isEmpty();
+    }
+
+    private @Nullable String synodNamespace(Caller agent) {
+        return teams.synodNamespace(agent.namespace(), agent.name().substring(AGENT.length()));
+    }
+
     /** The rights of an agent with a Kubernetes namespace in its certificate. */
-    Rights of(Caller agent) {
+    private Rights ofTeam(Caller agent) {
         Rights rights = known.get(agent);
         if (rights != null) {
             return rights;
         }
-        String own = teams.synodNamespace(agent.namespace(), agent.name().substring(AGENT.length()));
+        String own = synodNamespace(agent);
         if (own == null) {
             return Rights.NONE;
         }

@@ -16,25 +16,29 @@ import org.jspecify.annotations.Nullable;
  * <em>separate</em>.
  *
  * @param agents the Synod namespace of each accepted certificate; empty for a team that is not separate
+ * @param closed the Synod namespaces of separate teams that were removed
  */
-public record Teams(Map<Agent, String> agents) {
+public record Teams(Map<Agent, String> agents, Set<String> closed) {
     /** No agent of another Kubernetes namespace is accepted. */
-    public static final Teams NONE = new Teams(Map.of());
+    public static final Teams NONE = new Teams(Map.of(), Set.of());
 
+    private static final String NOBODY = "-";
     private static final Pattern LINE = Pattern.compile(
             "([^\\s,]+)\\s+([^\\s,]+)(?:\\s+([A-Za-z0-9._-]{1,63}))?");
 
     /** The Kubernetes namespace and the name in the certificate of an agent. */
     public record Agent(String namespace, String name) {}
 
-    /** Copies the map. */
+    /** Copies the collections. */
     public Teams {
         agents = Map.copyOf(agents);
+        closed = Set.copyOf(closed);
     }
 
     /**
      * Reads lines {@code NAMESPACE NAME} and {@code NAMESPACE NAME SYNOD-NAMESPACE}. An invalid line admits
-     * nobody, and neither do lines that disagree about the Synod namespace of a team.
+     * nobody, and neither do lines that disagree about the Synod namespace of a team. The line
+     * {@code - - SYNOD-NAMESPACE} only closes that namespace.
      *
      * @param ignored receives the reason for each line that admits nobody
      */
@@ -42,9 +46,14 @@ public record Teams(Map<Agent, String> agents) {
         Map<Agent, String> agents = new HashMap<>();
         Map<String, String> byTeam = new HashMap<>();
         Set<String> disputed = new HashSet<>();
+        Set<String> closed = new HashSet<>();
         for (int i = 0; i < lines.size(); i++) {
             Matcher line = LINE.matcher(lines.get(i).strip());
-            if (line.matches()) {
+            boolean matches = line.matches();
+            if (matches && line.group(1).equals(NOBODY) && line.group(2).equals(NOBODY)
+                    && line.group(3) != null) {
+                closed.add(line.group(3));
+            } else if (matches && !line.group(1).equals(NOBODY)) {
                 String team = line.group(1);
                 String own = line.group(3) == null ? "" : line.group(3);
                 agents.put(new Agent(team, line.group(2)), own);
@@ -58,7 +67,7 @@ public record Teams(Map<Agent, String> agents) {
             }
         }
         agents.keySet().removeIf(agent -> disputed.contains(agent.namespace()));
-        return new Teams(agents);
+        return new Teams(agents, closed);
     }
 
     /** The Synod namespace of an agent; empty if its team is not separate, and null if it is not accepted. */

@@ -78,6 +78,25 @@ final class TeamRightsTest {
         assertThat(access.rightsOf(OLD).paths().enforced().allowAll(Verb.WRITE)).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", OPEN, "mode names audit"})
+    void theNamespaceOfARemovedTeamStaysClosedAndAdmitsNobody(String rules) throws Exception {
+        Access access = access(rules);
+        access.admit(teams("- - bills", "- - ships", "- -", "- a b", "old old"));
+        PathRights paths = access.rightsOf(OLD).paths().enforced();
+
+        assertThat(List.of("bills", "ships", "b", "default"))
+                .filteredOn(namespace -> isServed(access, OLD, namespace)).containsExactly("b", "default");
+        assertThat(List.of("/teams/bills/a", "/teams", "/a"))
+                .filteredOn(path -> paths.allow(Verb.READ, path)).containsExactly("/a");
+        assertThat(access.rightsOf(OLD).enforced().allowsAll(Verb.READ)).isFalse();
+        assertThat(access.teams().agents().keySet()).containsExactly(new Teams.Agent("old", "old"));
+        assertThat(access.teams().separate()).isEmpty();
+
+        access.admit(teams("- - bills", "billing billing bills"));
+        assertThat(isServed(access, BILLING, "bills")).isTrue();
+    }
+
     @Test
     void rulesCrossTheBorderAndARefusalSaysHowToNameWhatTheyShare() throws Exception {
         Access access = access("agent:old read bills/\n* read common/");

@@ -140,7 +140,7 @@ final class AttachedSessions implements LocalSessions {
         var attachment = new Attachment(this, command.secretHash(), grace, client);
         attachment.caller = caller;
         return begin(command, attachment).thenApply(attached -> {
-            revocations.attached(attached);
+            revocations.attached(attached, opened != null && opened.generation + 1 == attached.generation);
             return attached;
         });
     }

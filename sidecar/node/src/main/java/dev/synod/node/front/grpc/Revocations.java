@@ -14,6 +14,7 @@ import dev.synod.node.access.AuditLog;
 import dev.synod.node.access.CallCheck;
 import dev.synod.node.access.Caller;
 import dev.synod.node.access.Rights;
+import dev.synod.node.access.RuleLag;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.Errors;
@@ -34,6 +35,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * of them itself, because their work may still run. On the event loop.
  *
  * <ol>
- *   <li>A session is checked when rights change, and whenever a client attaches it.
+ *   <li>A session is checked when rights change, and whenever a client attaches it. If it may come from
+ *       another member, only rights that were taken away here count at first; see {@link RuleLag}.
  *   <li>Its places in queues are withdrawn. For its grants and keys, the client gets a notice, which is
  *   repeated because it can overtake a grant. The client needs no right to release them.
  *   <li>If something is left after one TTL, the session ends like that of a disconnected client: when its
@@ -75,10 +78,15 @@ final class Revocations {
         final long ttlNanos;
         /** The client that has last attached it here. */
         Caller caller;
-        /** When a read first showed something that is not allowed; null before that. */
+        /** Until when it waits for rights that this member may not know yet; null if it does not wait. */
+        final @Nullable Long lagDeadline;
+        /** When a read first showed something that must end; null before that. */
         @Nullable Long foundNanos;
+        /** What had to end at the last look. It gets no more time when {@link RuleLag} forgets its right. */
+        Set<Holding> due = Set.of();
 
-        Review(Attachment attachment) {
+        Review(Attachment attachment, @Nullable Long lagDeadline) {
+            this.lagDeadline = lagDeadline;
             this.session = attachment.session;
             this.ttlNanos = TimeUnit.MILLISECONDS.toNanos(attachment.ttlMillis);
             this.caller = attachment.caller;
@@ -88,6 +96,9 @@ final class Revocations {
             return foundNanos != null && System.nanoTime() - foundNanos >= ttlNanos;
         }
     }
+
+    /** What a look has found; {@code due} has the forbidden holdings that must end now. */
+    private record Findings(boolean anyForbidden, List<Holding> due) {}
 
     Revocations(AttachedSessions attachments, Coordinator coordinator, CommonApi api,
             ScheduledExecutorService eventLoop) {
@@ -103,14 +114,18 @@ final class Revocations {
     /** Checks a session with the state of this member. */
     void check(Attachment attachment) {
         if (!attachment.over && firstDenial(attachment.session, attachment.caller) != null) {
-            review(attachment);
+            review(attachment, null);
         }
     }
 
-    /** Checks a session that may come from another member, whose state this one may not have yet. */
-    void attached(Attachment attachment) {
+    /**
+     * Checks a session that may come from another member, whose state and rules this one may not have yet.
+     *
+     * @param wasHere whether its previous attachment is known to have been at this member
+     */
+    void attached(Attachment attachment, boolean wasHere) {
         if (access.rightsOf(attachment.caller) != Rights.ALL || reviews.containsKey(attachment.session)) {
-            review(attachment);
+            review(attachment, wasHere ? null : access.lag().deadline());
         }
     }
 
@@ -152,34 +167,49 @@ final class Revocations {
         return Validity.name("key", key) == null ? key : null;
     }
 
-    private void review(Attachment attachment) {
+    private void review(Attachment attachment, @Nullable Long lagDeadline) {
         Review running = reviews.get(attachment.session);
         if (running != null) {
             running.caller = attachment.caller;
             return;
         }
-        var review = new Review(attachment);
+        var review = new Review(attachment, lagDeadline);
         reviews.put(review.session, review);
         look(review);
     }
 
     /** An outdated state could show a leader as a waiting candidate, which would then be withdrawn. */
     private void look(Review review) {
-        Uncaught.whenDone(coordinator.read(Consistency.linearizable(), TIMEOUT,
-                state -> forbidden(state, review.session, review.caller, TOKENS_MAX)), (found, error) -> {
-                    if (found != null && found.isEmpty()) {
+        Uncaught.whenDone(coordinator.read(Consistency.linearizable(), TIMEOUT, state -> find(state, review)),
+                (found, error) -> {
+                    if (found != null && !found.anyForbidden()) {
                         reviews.remove(review.session);
                         return;
                     }
                     if (found != null) {
-                        enforce(review, found);
+                        enforce(review, found.due());
                     }
                     var _ = Uncaught.after(eventLoop,
                             Math.min(LOOK_NANOS_MAX, review.ttlNanos / LOOKS_PER_TTL), () -> look(review));
                 });
     }
 
+    private Findings find(StateMachine state, Review review) {
+        Caller caller = review.caller;
+        List<Holding> found = forbidden(state, review.session, caller, TOKENS_MAX);
+        if (found.isEmpty() || review.lagDeadline == null || access.lag().hasPassed(review.lagDeadline)) {
+            return new Findings(!found.isEmpty(), found);
+        }
+        return new Findings(true, found.stream().filter(it -> review.due.contains(it)
+                || checkOf(it.kind()).wasServed(caller, request(it.kind(), it.name()))).toList());
+    }
+
     private void enforce(Review review, List<Holding> found) {
+        review.due = Set.copyOf(found);
+        if (found.isEmpty()) {
+            review.foundNanos = null;
+            return;
+        }
         if (review.foundNanos == null) {
             review.foundNanos = System.nanoTime();
         }
@@ -224,14 +254,20 @@ final class Revocations {
 
     /** A client may keep what it may acquire or store. */
     private @Nullable String denial(Caller caller, Holding.Kind kind, String stored) {
+        CallCheck check = checkOf(kind);
+        String denial = check.denial(caller, request(kind, stored));
+        return check.onlyAudits() ? null : denial;
+    }
+
+    private CallCheck checkOf(Holding.Kind kind) {
+        return kind == Holding.Kind.KEY ? ofKeys : ofClaims;
+    }
+
+    private static Message request(Holding.Kind kind, String stored) {
         Namespace namespace = Namespace.of(stored);
         String name = namespace.shown(stored);
-        boolean isKey = kind == Holding.Kind.KEY;
-        Message request = isKey
+        return kind == Holding.Kind.KEY
                 ? PutValueRequest.newBuilder().setNamespace(namespace.name()).setKey(name).build()
                 : AcquireLockRequest.newBuilder().setNamespace(namespace.name()).setName(name).build();
-        CallCheck check = isKey ? ofKeys : ofClaims;
-        String denial = check.denial(caller, request);
-        return check.onlyAudits() ? null : denial;
     }
 }

@@ -21,6 +21,8 @@ import dev.synod.coordination.v1.TrimSessionResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
+import dev.synod.node.access.Access;
+import dev.synod.node.access.Caller;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
@@ -52,13 +54,16 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private final UnaryCalls calls;
     private final AttachedSessions attachments;
     private final Backlog backlog;
+    private final Access access;
     private final Secrets secrets = new Secrets();
 
-    SessionService(Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments, Backlog backlog) {
+    SessionService(Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments, Backlog backlog,
+            Access access) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.attachments = attachments;
         this.backlog = backlog;
+        this.access = access;
     }
 
     @Override
@@ -67,9 +72,7 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             fields.namespace(request.getNamespace());
             int ttlMillis = request.hasTtl() ? fields.ttlMillis(request.getTtl()) : TTL_MILLIS_DEFAULT;
             String identity = fields.text("identity", request.getIdentity());
-            List<Label> labels =
-                    fields.keyFilter().connection().peer()
-                            .sessionLabels(fields.labels(request.getLabelsMap()));
+            List<Label> labels = labels(fields, request);
             Duration grace = grace(
                     fields, request.hasOnDisconnectGrace(), request.getOnDisconnectGrace());
             if (request.hasOnDisconnectGrace() && grace.toMillis() > ttlMillis) {
@@ -81,6 +84,17 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
             var command = fields.checked(new Command.OpenSession(ttlMillis, identity, labels, hash));
             return open(command, grace, UnsafeByteOperations.unsafeWrap(secret), fields.keyFilter());
         });
+    }
+
+    /** Without the label of its team, a session would not count towards the team's share. */
+    private List<Label> labels(RequestFields fields, CreateSessionRequest request) {
+        Caller peer = fields.keyFilter().connection().peer();
+        if (request.getLabelsCount() == Limits.LABELS_MAX
+                && !request.containsLabels(Label.KUBERNETES_NAMESPACE) && access.isSeparate(peer)) {
+            fields.invalid("labels", "are %s; allowed for a separate team: at most %s, because Synod adds %s"
+                    .formatted(Limits.LABELS_MAX, Limits.LABELS_MAX - 1, Label.KUBERNETES_NAMESPACE));
+        }
+        return peer.sessionLabels(fields.labels(request.getLabelsMap()));
     }
 
     private CompletableFuture<CreateSessionResponse> open(Command.OpenSession command, Duration grace,

@@ -1,6 +1,7 @@
 package dev.synod.node.front.zookeeper;
 
 import dev.synod.member.Member;
+import dev.synod.node.access.RuleLag;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Uncaught;
 import dev.synod.state.Reply;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * The sessions that this member does not attach again, because of the access rules. Their clients learn that
@@ -27,12 +29,19 @@ final class EndingSessions {
      * check, by attaching it again and again.
      */
     private final Map<Long, Unchecked> unchecked = new HashMap<>();
+    /** An entry outlasts the connection, or a client could get more time by attaching again. */
+    private final Map<Long, Wait> waits = new HashMap<>();
+    private final RuleLag lag;
     private boolean isPruning;
+
+    /** A wait for a right that other members may already know. */
+    private record Wait(long deadline, BooleanSupplier isGiven) {}
 
     /** The generation of the last attachment here, and when the time for a check ends. */
     private record Unchecked(long generation, long untilNanos) {}
 
-    EndingSessions(Coordinator coordinator, ScheduledExecutorService eventLoop) {
+    EndingSessions(Coordinator coordinator, RuleLag lag, ScheduledExecutorService eventLoop) {
+        this.lag = lag;
         this.coordinator = coordinator;
         this.eventLoop = eventLoop;
     }
@@ -41,6 +50,22 @@ final class EndingSessions {
     void revoke(long session) {
         revoked.add(session);
         pruneLater();
+    }
+
+    /** Begins or continues to wait for a right, and returns whether there is time left. */
+    boolean waitsFor(long session, BooleanSupplier isGiven) {
+        Wait wait = waits.get(session);
+        if (wait == null || wait.isGiven.getAsBoolean()) {
+            waits.put(session, new Wait(lag.deadline(), isGiven));
+            pruneLater();
+        }
+        return hasTime(session);
+    }
+
+    /** Whether the session has begun to wait for a right, and there is time left. */
+    boolean hasTime(long session) {
+        Wait wait = waits.get(session);
+        return wait != null && !lag.hasPassed(wait.deadline);
     }
 
     /** An existing session was attached. It has two TTLs to show the rights of its client. */
@@ -53,7 +78,7 @@ final class EndingSessions {
         pruneLater();
     }
 
-    /** The client of a session has all rights that the session needs. */
+    /** The client of a session has all rights that the session needs, or the session waits for them. */
     void checked(long session) {
         unchecked.remove(session);
     }
@@ -86,8 +111,11 @@ final class EndingSessions {
         if (member != null) {
             revoked.removeIf(id -> member.state().session(id) == null);
             unchecked.keySet().removeIf(id -> member.state().session(id) == null);
+            waits.entrySet().removeIf(
+                    it -> member.state().session(it.getKey()) == null
+                            || it.getValue().isGiven.getAsBoolean());
         }
-        if (!revoked.isEmpty() || !unchecked.isEmpty()) {
+        if (!revoked.isEmpty() || !unchecked.isEmpty() || !waits.isEmpty()) {
             pruneLater();
         }
     }

@@ -11,6 +11,7 @@ import dev.synod.node.access.Caller;
 import dev.synod.node.access.Mode;
 import dev.synod.node.access.PathRights;
 import dev.synod.node.access.Proof;
+import dev.synod.node.access.Rights;
 import dev.synod.node.access.Verb;
 import dev.synod.state.tree.Acls;
 import dev.synod.state.tree.CreateMode;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -45,9 +48,19 @@ final class PathCheck {
      */
     record Checked(TreeRequest request, UnaryOperator<TreeAnswer> answer) {}
 
+    /**
+     * A right that a session needs and does not have.
+     *
+     * @param isTakenAway whether this member has taken it away, so that it cannot be a new one
+     * @param isGiven whether the client has got it since
+     */
+    record Lack(String operation, String path, boolean isTakenAway, BooleanSupplier isGiven) {}
+
     private final Access access;
     private final AuditLog audit;
     private Caller caller;
+    /** Whether the client has asked for a recursive watch of the root. */
+    private boolean watchesAll;
 
     /** @param caller the agent of the client, or {@link Caller#ANONYMOUS} on loopback */
     PathCheck(Access access, AuditLog audit, Caller caller) {
@@ -77,6 +90,12 @@ final class PathCheck {
     }
 
     Checked check(TreeRequest request) {
+        watchesAll |= switch (request) {
+            case TreeRequest.AddWatch r ->
+                    r.kind() == TreeRequest.Watch.RECURSIVE && r.path().equals(Paths.ROOT);
+            case TreeRequest.SetWatches r -> r.recursive().contains(Paths.ROOT);
+            default -> false;
+        };
         PathRights rights = rights();
         Checked checked = check(rights.enforced(), request);
         if (rights.mode() == Mode.AUDIT) {
@@ -108,43 +127,80 @@ final class PathCheck {
     /** Whether the client may be notified. Its watch may be older than the rules. */
     boolean accepts(TreeOutput.Notified notified) {
         PathRights rights = rights();
-        return accepts(rights.enforced(), notified)
-                && (rights.mode() != Mode.AUDIT || accepts(rights, notified));
+        if (!mayHear(rights.enforced(), notified)) {
+            return false;
+        }
+        return rights.mode() != Mode.AUDIT || mayHear(rights, notified)
+                || !refuses(rights, "notification", notified.path());
     }
 
-    private boolean accepts(PathRights rights, TreeOutput.Notified notified) {
-        String path = notified.path();
-        return (notified.change() == TreeOutput.Change.CHILDREN
-                ? mayRead(rights, path)
-                : maySee(rights, path)) || !refuses(rights, "notification", path);
+    private static boolean mayHear(PathRights rights, TreeOutput.Notified notified) {
+        return notified.change() == TreeOutput.Change.CHILDREN
+                ? mayRead(rights, notified.path())
+                : maySee(rights, notified.path());
     }
 
-    /** Whether the client may keep its session with its ephemeral nodes and its watches. */
-    boolean mayKeep(@Nullable Member member, long session) {
+    /**
+     * What the watch behind a refused notification lacks; null if that watch is allowed. Only the root can be
+     * readable without all nodes below it, which are those of separate teams.
+     */
+    @Nullable
+    Lack lack(TreeOutput.Notified refused) {
+        return watchesAll && refused.change() != TreeOutput.Change.CHILDREN
+                && mayRead(rights().enforced(), Paths.ROOT)
+                        ? null
+                        : lack("notification", refused.path(), rights -> mayHear(rights, refused));
+    }
+
+    /** What the ephemeral nodes and the watches of a session lack; null if the client may keep them all. */
+    @Nullable
+    Lack lack(Member member, long session) {
         PathRights rights = rights();
-        return member == null || mayKeep(rights.enforced(), member, session)
-                && (rights.mode() != Mode.AUDIT || mayKeep(rights, member, session));
+        Lack lack = lack(rights.enforced(), member, session);
+        Lack audited = lack == null && rights.mode() == Mode.AUDIT ? lack(rights, member, session) : null;
+        if (audited != null) {
+            var _ = refuses(rights, audited.operation(), audited.path()); // only logs
+        }
+        return lack;
     }
 
-    private boolean mayKeep(PathRights rights, Member member, long session) {
+    /** Prefers a right that was taken away. */
+    private @Nullable Lack lack(PathRights rights, Member member, long session) {
         if (rights.mode() == Mode.OPEN) {
-            return true;
+            return null;
         }
         if (access.isRemoved(caller)) {
-            return !refuses(rights, "addAuth", "");
+            return new Lack("addAuth", "", true, () -> false);
         }
+        Lack found = null;
         for (String path : Tree.of(member.state()).ephemerals(session)) {
-            if (!rights.allow(Verb.WRITE, path)) {
-                return !refuses(rights, "ephemeral", path);
+            if (!rights.allow(Verb.WRITE, path) && (found == null || !found.isTakenAway())) {
+                found = lack("ephemeral", path, other -> other.allow(Verb.WRITE, path));
             }
         }
         // A watch that needs more than this is found by its first notification.
         for (String path : member.part(TreePart.class).watchedPaths(session)) {
-            if (!maySee(rights, path)) {
-                return !refuses(rights, "watch", path);
+            if (!maySee(rights, path) && (found == null || !found.isTakenAway())) {
+                found = lack("watch", path, other -> maySee(other, path));
             }
         }
-        return true;
+        return found;
+    }
+
+    private Lack lack(String operation, String path, Predicate<PathRights> suffice) {
+        return lack(access, caller, operation, path, rights -> suffice.test(rights.paths().enforced()));
+    }
+
+    /** Static, because the result may outlast the connection. */
+    private static Lack lack(Access access, Caller client, String operation, String path,
+            Predicate<Rights> suffice) {
+        return new Lack(operation, path, access.lag().had(client, suffice),
+                () -> suffice.test(access.rightsOf(client)));
+    }
+
+    /** Logs that a session ends. */
+    void refuse(Lack lack) {
+        var _ = refuses(rights().enforced(), lack.operation(), lack.path());
     }
 
     /** Whether the client may send a four-letter word. Some list the paths of all clients. */

@@ -96,12 +96,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private final ArrayDeque<Open> open = new ArrayDeque<>();
     private final Outbox outbox;
     private final PathCheck check;
+    private final SessionCheck session;
     private List<AuthId> client;
     private Phase phase = Phase.NEW;
     private long connection;
-    private long session;
-    /** Whether the next request must check the session, because the name of its client may be new. */
-    private boolean needsCheck;
     private int openWeight;
     /** The part of the memory for requests that this connection has. */
     private final ByteBudget.Share share = new ByteBudget.Share();
@@ -122,6 +120,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     ZooKeeperConnection(ZooKeeperPort zooKeeper, Channel channel, AuthId address, PathCheck check) {
         this.zooKeeper = zooKeeper;
         this.check = check;
+        this.session = new SessionCheck(zooKeeper.coordinator, zooKeeper.ending, check);
         this.channel = channel;
         this.outbox = new Outbox(channel, zooKeeper.buffers, zooKeeper.notifications, this);
         this.client = List.of(address);
@@ -303,9 +302,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     private void begin(ConnectFrame first, Reply.Attached attached, Bytes password,
             @Nullable Throwable failed) {
         Duration ttl = Duration.ofMillis(attached.ttlMillis());
-        session = attached.session();
-        needsCheck = first.session() != 0;
-        if (needsCheck) {
+        session.begin(attached.session(), first.session() != 0);
+        if (first.session() != 0) {
             zooKeeper.ending.attached(attached);
         }
         if (failed != null || !channel.isActive()) {
@@ -324,18 +322,18 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         readOn();
     }
 
-    /** Checks the session again, unless its client may still send its token. */
     void rightsChanged() {
-        if (phase == Phase.OPEN && !zooKeeper.ending.isUnchecked(session)) {
-            checkSession();
+        if (phase == Phase.OPEN && !session.survivesChange()) {
+            revoke();
         }
     }
 
-    private void checkSession() {
-        needsCheck = false;
-        if (check.mayKeep(zooKeeper.coordinator.member(), session)) {
-            zooKeeper.ending.checked(session);
-        } else {
+    /** A watch that is not allowed must not miss a change unnoticed, because its right may still come. */
+    private void drop(TreeOutput.Notified refused) {
+        PathCheck.Lack lack = check.lack(refused);
+        if (lack != null && session.survives(lack)) {
+            close("the access rules of this member do not allow one of its watches yet");
+        } else if (lack != null) {
             revoke();
         }
     }
@@ -343,7 +341,6 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
     /** The protocol cannot end one watch or node. The session lasts for as long as its client trusts it. */
     private void revoke() {
         String why = "the access rules no longer allow one of its watches or ephemeral nodes";
-        zooKeeper.ending.revoke(session);
         zooKeeper.report("ending the session of", channel, why);
         close(why);
     }
@@ -386,14 +383,11 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
         zooKeeper.meters.counts().received();
         report.counts().received();
         Call call = Call.read(frame.duplicate(), client);
-        if (needsCheck && (call.opcode() != Opcode.AUTH || zooKeeper.ending.contains(session))) {
-            checkSession();
-            if (phase != Phase.OPEN) {
-                return;
-            }
+        if (!session.survivesRequest(call.opcode() == Opcode.AUTH)) {
+            revoke();
+            return;
         }
         if (call.opcode() == Opcode.AUTH) {
-            needsCheck = true;
             call = authenticate(call, frame.skipBytes(2 * Integer.BYTES));
         } else if (call.opcode() == Opcode.SASL) {
             zooKeeper.warn(channel,
@@ -474,7 +468,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
                 if (check.accepts(notified)) {
                     outbox.add(notified);
                 } else if (phase == Phase.OPEN) {
-                    revoke();
+                    drop(notified);
                 }
             }
             case TreeOutput.Held held -> {

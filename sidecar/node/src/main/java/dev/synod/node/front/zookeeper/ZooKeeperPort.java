@@ -106,7 +106,7 @@ public final class ZooKeeperPort {
             NodeStatus now = status.get();
             return now.stateMemoryBytesMax() - now.stateMemoryBytes();
         });
-        this.ending = new EndingSessions(coordinator, loop);
+        this.ending = new EndingSessions(coordinator, access.lag(), loop);
         RightsReview.afterChanges(access, loop, () -> connections, ZooKeeperConnection::rightsChanged);
     }
 
