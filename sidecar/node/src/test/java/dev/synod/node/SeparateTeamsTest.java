@@ -231,7 +231,7 @@ final class SeparateTeamsTest {
         Descriptors.Descriptor type = schema.getMethodDescriptor().getInputType();
         Message.Builder request = DynamicMessage.newBuilder(type);
         Map.<String, Object>of("namespace", "billing", "name", "secret", "key", "secret",
-                "session_id", session)
+                "owner_id", "o", "candidate_id", "c", "session_id", session)
                 .forEach((name, value) -> {
                     if (type.findFieldByName(name) != null) {
                         request.setField(type.findFieldByName(name), value);
