@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 record Neighbour(Terminal terminal, long process) {
     private static final String AGENT = "http://127.0.0.1:7404/v1/";
     private static final int FORBIDDEN = 403;
-    /** The unary methods that name something in a Synod namespace, each with the other fields. */
+    /** The unary methods that need a right, each with its fields besides the namespace. */
     private static final String CALLS = """
             ValueService/GetValue "key":NAME
             ValueService/ListValues "range":{"prefix":NAME}
@@ -30,8 +30,6 @@ record Neighbour(Terminal terminal, long process) {
             ValueService/Commit "success":[{"put":{"key":NAME,"value":"eA=="}}]
             ValueService/CompactHistory "keepFromRevision":TOKEN
             LockService/AcquireLock SESSION,"name":NAME,"ownerId":"a","noWait":{}
-            LockService/CancelAcquire SESSION,"name":NAME,"ownerId":"a"
-            LockService/ReleaseLock SESSION,"name":NAME,"ownerId":"a","fencingToken":TOKEN
             LockService/GetLock "name":NAME
             LockService/ListLocks "prefix":NAME
             LockService/BreakLock "name":NAME,"fencingToken":TOKEN,"reason":"a"
@@ -95,6 +93,11 @@ record Neighbour(Terminal terminal, long process) {
                     curl("%s%s -d '{\"namespace\":\"%s\",%s}'".formatted(AGENT, call[0], namespace, fields))))
                     .contains("PERMISSION_DENIED");
         });
+        // A release needs no right, because it acts only for its own session.
+        assertThat(terminal.type(curl(AGENT + """
+                LockService/ReleaseLock -d '{"namespace":"%s",%s,"name":"%s","ownerId":"a",\
+                "fencingToken":%d}'""".formatted(namespace, session, name, token))))
+                .contains("LOCK_NOT_HELD");
         assertThat(List.of("values", "locks", "watch", "observe", "observe-group")).allSatisfy(
                 route -> assertThat(status(AGENT + route + "/@" + namespace + "/" + name))
                         .isEqualTo(FORBIDDEN));

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,17 @@ final class OperatorUpgradeScenario extends InstalledScenario {
 
     private List<Team> teams() {
         return List.of(team("billing"), team("shipping"), team("staging"));
+    }
+
+    /** Without its cluster, a pod with a job can wait for its whole grace period, and keep its namespace. */
+    @AfterAll
+    void stopTheJobs() {
+        for (Team team : teams()) {
+            run("""
+                    kubectl -n %1$s delete deployment shop --ignore-not-found
+                    kubectl -n %1$s delete pod -l app=shop --grace-period=1 --wait=false"""
+                    .formatted(team.name()));
+        }
     }
 
     @Test
