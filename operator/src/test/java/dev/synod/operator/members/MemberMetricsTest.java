@@ -72,7 +72,7 @@ final class MemberMetricsTest {
             hosts.put(Slot.observer(i), "127.0.0.1");
         }
         try (var admin = new MemberAdmin();
-                var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+                var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             admin.look(new Target(new Names("lost", "away"), null, silent.getLocalPort(), 1, good.operator(),
                     good.trusted(), hosts));
             admin.look(good);

@@ -28,8 +28,9 @@ final class TeamChoiceTest {
     }
 
     private Teams choice(String allow, String rules) {
-        String spec = "{sidecar: {namespace: members}, agents: {allow: [%s]}, access: {rules: [%s]}}";
-        return TeamChoice.of(Clusters.spec(spec.formatted(allow, rules)),
+        String spec = "{sidecar: {namespace: members}, agents: {allow: [%s]}, access: {rules: [%s]}}"
+                .formatted(allow, rules);
+        return TeamChoice.of(Clusters.spec(spec),
                 new TeamChoice.Situation("shared", bound, allSeparate, allReadRules), listed, known,
                 Set.of(), TeamChoice.Origin.EMPTY);
     }
