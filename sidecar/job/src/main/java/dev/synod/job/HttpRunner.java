@@ -53,8 +53,10 @@ public final class HttpRunner {
     private final HttpJob job;
     private final RunnerHost host;
     private Phase phase = Phase.IDLE;
-    /** The end of the pause in IDLE, or of SETTLING. */
+    /** The end of the pause in IDLE, of SETTLING, or of DROPPING without an outcome. */
     private long untilNanos;
+    /** Whether the last drop has the outcome of a run. */
+    private boolean hasOutcome;
     private boolean hasHold;
     private String lastEnding = "";
     /** The token of the run that may start; 0 for none. */
@@ -171,7 +173,8 @@ public final class HttpRunner {
             case WAITING -> advanceWaiting();
             case RUNNING -> advanceRunning();
             case SETTLING -> advanceSettling();
-            case CHECKING, DROPPING, RETIRED -> {} // only an answer of the host ends the first two
+            case DROPPING -> advanceDropping();
+            case CHECKING, RETIRED -> {} // only an answer of the host ends a check
         }
     }
 
@@ -179,8 +182,7 @@ public final class HttpRunner {
 
     private void advanceIdle() {
         if (isStopping()) {
-            phase = Phase.RETIRED;
-            host.retire();
+            retire();
         } else if (hasWaited() && obstacle.isEmpty()) {
             hold();
         } else if (hasWaited()) {
@@ -215,6 +217,18 @@ public final class HttpRunner {
         if (hasWaited() || host.stage() == Stage.ENDING) {
             drop(interruption);
         }
+    }
+
+    private void advanceDropping() {
+        // In an outage, a pod without an outcome to store must not use up its whole grace period.
+        if (host.stage() == Stage.ENDING && !hasOutcome && hasWaited()) {
+            retire();
+        }
+    }
+
+    private void retire() {
+        phase = Phase.RETIRED;
+        host.retire();
     }
 
     private boolean isStopping() {
@@ -395,6 +409,8 @@ public final class HttpRunner {
         expect(Phase.CHECKING, Phase.WAITING, Phase.RUNNING, Phase.SETTLING);
         if (hasHold) {
             phase = Phase.DROPPING;
+            hasOutcome = report.outcome() != Outcome.NOT_STARTED;
+            untilNanos = host.nowNanos() + TTL_NANOS;
             host.drop(report);
         } else {
             idle(obstacle.isEmpty() ? 0 : SECOND_NANOS);

@@ -39,6 +39,7 @@ final class HttpRunnerTest {
         private boolean hasSlowChecks;
         private Runnable endCheck = () -> {};
         private long guaranteedNanos = HttpRunner.TTL_NANOS;
+        private boolean isCutOff;
         private boolean isRetired;
         private boolean isSignalled;
         private boolean isMarkedFinished;
@@ -117,7 +118,9 @@ final class HttpRunnerTest {
 
         @Override
         public void drop(Report report) {
-            replica.claim().drop(report);
+            if (!isCutOff) {
+                replica.claim().drop(report);
+            }
         }
 
         @Override
@@ -417,6 +420,22 @@ final class HttpRunnerTest {
         pod.pass(1);
 
         assertThat(pod.requests).hasSize(open);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void inAnOutageAStoppingPodWaitsOnlyToStoreAnOutcome(boolean hasOutcome, boolean isRetired)
+            throws InvalidJobException {
+        Pod pod = running("");
+        pod.isCutOff = hasOutcome;
+        pod.answer();
+        pod.pass(5);
+
+        pod.isCutOff = true;
+        pod.stage = Stage.ENDING;
+        pod.pass(15);
+
+        assertThat(pod.isRetired).isEqualTo(isRetired);
     }
 
     @Test
