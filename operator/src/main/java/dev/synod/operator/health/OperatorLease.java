@@ -185,7 +185,7 @@ public final class OperatorLease implements AutoCloseable {
 
     /** The write contains the version that was read, so only one of two operators succeeds. */
     private void write(@Nullable Lease stored, String holder) {
-        // For people, and for operators of the first release, which compare it with their clocks.
+        // Only for people: operators do not compare it with their clocks.
         ZonedDateTime time = ZonedDateTime.now(ZoneOffset.UTC);
         Lease wanted = (stored == null ? new LeaseBuilder() : new LeaseBuilder(stored))
                 .editOrNewMetadata().withName(name).withNamespace(namespace).endMetadata()

@@ -53,7 +53,7 @@ public final class LeaderLabels implements AutoCloseable {
     private static final Duration WARN_AGAIN = Duration.ofMinutes(10);
     /** A new leader may be unready for a moment. */
     private static final Duration HAND_OVER_AFTER = Duration.ofSeconds(3);
-    /** An agent of release 0.4.0 never reacts. */
+    /** An agent that hangs never reacts. */
     private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(30);
     private static final int WAITING_EVENTS_MAX = 1_000;
     private static final String ACTION = "LabelLeader";

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  *   could stop the healthy pods one by one (strimzi#1001). The pod of a voter is only deleted if the others
  *   are a quorum without it.
  *   <li>While any member is not healthy, or the disk of a voter is slow, no healthy pod is deleted.
- *   <li>The same holds while DNS may still give the previous addresses of two members. Agents before release
- *   0.7.0 find members only by name, and each stale address costs them 2 s of their sessions.
+ *   <li>The same holds while DNS may still give the previous addresses of two members. An agent that
+ *   starts finds members only by name, and each stale address costs it 2 s.
  *   <li>Outdated observers are next.
  *   <li>Then outdated voters that do not lead, the highest ordinal first.
  *   <li>An outdated leader transfers the leadership to another voter, if possible an updated one, and is a

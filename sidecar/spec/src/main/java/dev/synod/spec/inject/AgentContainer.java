@@ -129,7 +129,6 @@ final class AgentContainer {
         return "http://127.0.0.1:" + ports.probes() + REACHED;
     }
 
-    /** Every release knows these flags, except that release 0.1.0 does not serve ZooKeeper's protocol. */
     private static List<String> arguments(Agent agent, List<Object> present) {
         Agent.Ports ports = agent.ports();
         List<String> own = new ArrayList<>(List.of("--form=agent"));

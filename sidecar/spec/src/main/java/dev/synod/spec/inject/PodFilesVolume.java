@@ -10,10 +10,7 @@ public final class PodFilesVolume {
     /** The operator gives this annotation to a pod that is not ready. */
     public static final String NOT_READY = "synod.dev/not-ready";
     public static final String NOT_READY_FILE = "not-ready";
-    /**
-     * The value of {@link #NOT_READY} in a pod that has left its workload, and must hand its work over. An
-     * agent of release 0.9.0 only sees that its pod is not ready, and so lets the others go first.
-     */
+    /** The value of {@link #NOT_READY} in a pod that has left its workload, and must hand its work over. */
     public static final String LEFT_WORKLOAD = "left-workload";
     /** With a gate, the file that shows the label {@link AgentPod#AGENT_OF}. */
     public static final String AGENT_OF_FILE = "agent-of";
