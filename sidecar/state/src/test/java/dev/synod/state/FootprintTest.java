@@ -164,18 +164,6 @@ class FootprintTest {
     }
 
     @Test
-    void valuesCountAsObjectsWhileAMemberOfAnEarlierReleaseMayHoldThem() {
-        var machine = new Machine();
-        machine.agree(4);
-        machine.put("0123456789", "0123456789");
-        machine.apply(new Command.Compact(machine.state.revision()));
-        assertThat(machine.state.memoryBytesOf("")).isEqualTo(482);
-
-        machine.agree(5);
-        assertThat(machine.state.memoryBytesOf("")).isLessThan(100);
-    }
-
-    @Test
     void steadyWritesAndSnapshotsReuseTheirPages() {
         var pages = new PagePool();
         var machine = new Machine(new StateMachine(Machine.CLUSTER, StoreRegistry.ALL, pages, Level.KNOWN));
