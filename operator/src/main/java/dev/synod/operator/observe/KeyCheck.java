@@ -36,9 +36,10 @@ public final class KeyCheck {
         CLUSTER_REQUEST("annotations",
                 "paused restart replace-member recover-from renew-certificates backup-now"),
         /** Synod writes these, and a copy of a pod or the output of synodctl inject contains them. */
-        WRITTEN_LABEL("labels", "agent-of candidate leader cluster set recovery owner-uid own-node"),
-        WRITTEN_ANNOTATION("annotations",
-                "injected not-ready pod-hash pod-metadata app-images replaced-containers allowed-agents");
+        WRITTEN_LABEL("labels", "agent-of candidate leader cluster set recovery owner-uid own-node teams-of"),
+        WRITTEN_ANNOTATION("annotations", """
+                injected not-ready pod-hash pod-metadata app-images replaced-containers allowed-agents \
+                token-version""");
 
         private final String field;
         private final String names;

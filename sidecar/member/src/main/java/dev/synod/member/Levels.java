@@ -144,12 +144,15 @@ final class Levels extends Part {
         } else if (leaderChanged || waitsSinceNanos == NEVER) {
             waitsSinceNanos = context.nowNanos();
         } else if (context.nowNanos() - waitsSinceNanos >= BELIEVED_NANOS && !isAboutToRaise()) {
+            List<String> addresses = new ArrayList<>();
+            for (MemberRef voter : votersWithoutFloor()) {
+                addresses.add(voter.address());
+            }
             refusal = """
                     this member serves no clients, because these members are too old and do not report level \
                     %s of the data formats: %s; stop all members, and start them with this release, which \
                     opens their volumes"""
-                    .formatted(context.options.levelMin(), String.join(", ",
-                            votersWithoutFloor().stream().map(MemberRef::address).toList()));
+                    .formatted(context.options.levelMin(), String.join(", ", addresses));
         }
     }
 

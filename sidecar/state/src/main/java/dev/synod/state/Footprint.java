@@ -1,6 +1,5 @@
 package dev.synod.state;
 
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -39,8 +38,8 @@ final class Footprint {
 
     private final TreeMap<String, Long> byNamespace = new TreeMap<>();
     /** Apart from the others, because a client of a store can make up any number of these namespaces. */
-    private final Map<String, Long> inStores = new HashMap<>();
-    private final Map<String, Long> sessionsByTeam = new HashMap<>();
+    private final Map<String, Long> inStores = new TreeMap<>();
+    private final Map<String, Long> sessionsByTeam = new TreeMap<>();
     private long total;
 
     /** Bytes of memory that all elements take. */

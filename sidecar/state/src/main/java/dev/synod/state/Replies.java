@@ -2,7 +2,6 @@ package dev.synod.state;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -18,7 +17,7 @@ final class Replies {
     private final Sessions sessions;
     private final TreeMap<Long, TreeMap<Long, Bytes>> bySession = new TreeMap<>();
     /** The memory of the replies by {@linkplain Session#team team}. It is not replicated. */
-    private final Map<String, Long> byTeam = new HashMap<>();
+    private final Map<String, Long> byTeam = new TreeMap<>();
 
     Replies(Ledger ledger, Sessions sessions) {
         this.ledger = ledger;

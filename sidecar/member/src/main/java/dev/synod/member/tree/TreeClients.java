@@ -151,7 +151,7 @@ final class TreeClients implements TreeWatches.Listener {
 
     Set<String> watchedPaths(long session) {
         Connection connection = bySession.get(session);
-        return connection == null ? Set.of() : watches.paths(connection.id);
+        return connection == null ? new TreeSet<>() : watches.paths(connection.id);
     }
 
     long nextDeadlineNanos() {

@@ -1,6 +1,6 @@
 package dev.synod.node.access;
 
-import dev.synod.state.tree.Paths;
+import dev.synod.state.TeamPaths;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,12 +86,12 @@ public final class PathRights {
         if (path.equals(ROOT)) {
             return verb == Verb.READ;
         }
-        return !path.equals(Paths.TEAMS) && !border.closed().contains(Paths.teamOf(path));
+        return !path.equals(TeamPaths.TEAMS) && !border.closed().contains(TeamPaths.teamOf(path));
     }
 
     /** Whether the verb is allowed for this path or for one below it, by a rule that names it. */
     public boolean leadTo(Verb verb, String path) {
-        if (border.isOpen() && isWithin(Paths.TEAMS, path)) {
+        if (border.isOpen() && isWithin(TeamPaths.TEAMS, path)) {
             return true;
         }
         List<String> allowed = paths(verb);

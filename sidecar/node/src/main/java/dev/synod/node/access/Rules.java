@@ -1,7 +1,7 @@
 package dev.synod.node.access;
 
 import dev.synod.state.Limits;
-import dev.synod.state.tree.Paths;
+import dev.synod.state.TeamPaths;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.attribute.UserPrincipalNotFoundException;
@@ -268,7 +268,7 @@ final class Rules {
             names.computeIfAbsent(verb, key -> new ArrayList<>()).add(namespace + '/');
         }
         for (Verb verb : OF_PATHS) {
-            paths.computeIfAbsent(verb, key -> new ArrayList<>()).add(Paths.ofTeam(namespace));
+            paths.computeIfAbsent(verb, key -> new ArrayList<>()).add(TeamPaths.ofTeam(namespace));
         }
         return new Rights(Mode.ENFORCE, names, new PathRights(Mode.ENFORCE, paths, Border.NONE), Border.NONE,
                 namespace);

@@ -117,7 +117,11 @@ final class PodReferenceTest {
     private static Map<String, Object> injected(Map<String, String> values) throws InjectionException {
         Map<String, Object> annotations = new HashMap<>();
         values.forEach((name, value) -> annotations.put(PREFIX + name, value));
-        Map<String, Object> spec = object("containers", new ArrayList<>(List.of(object("name", "app"))));
+        Map<String, Object> secret = object("name", "SYNOD_JOB_SECRET"); // otherwise it would be random
+        secret.put("value", "own");
+        Map<String, Object> app = object("name", "app");
+        app.put("env", new ArrayList<>(List.of(secret)));
+        Map<String, Object> spec = object("containers", new ArrayList<>(List.of(app)));
         Map<String, Object> pod = object("kind", "Pod");
         pod.put("metadata", object("annotations", annotations));
         pod.put("spec", spec);

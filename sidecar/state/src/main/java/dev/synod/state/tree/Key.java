@@ -3,6 +3,7 @@ package dev.synod.state.tree;
 import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.LittleEndian;
+import dev.synod.state.TeamPaths;
 import dev.synod.state.pages.Cursor;
 import dev.synod.state.pages.Probe;
 import java.util.Arrays;
@@ -57,7 +58,7 @@ final class Key implements Probe, Comparable<Key> {
 
     /** See {@link Paths#teamOf}. */
     String team() {
-        return group.equals(Paths.TEAMS) ? name : Paths.teamOf(group);
+        return group.equals(TeamPaths.TEAMS) ? name : TeamPaths.teamOf(group);
     }
 
     /** The number of bytes of a row that belong to the key. */

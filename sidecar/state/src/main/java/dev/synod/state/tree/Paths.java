@@ -5,10 +5,6 @@ public final class Paths {
     /** The node that all others are below. */
     public static final String ROOT = "/";
 
-    /** The parent of the nodes that belong to separate teams. */
-    public static final String TEAMS = "/teams";
-
-    private static final String BELOW_TEAMS = TEAMS + '/';
     private static final int SEQUENCE_DIGITS = 10;
 
     /** A string and its array, without its characters; and what rounding up may add. */
@@ -88,20 +84,6 @@ public final class Paths {
     /** Name of a node; empty for the root. */
     public static String name(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
-    }
-
-    /** The top node of the team with this Synod namespace. */
-    public static String ofTeam(String namespace) {
-        return BELOW_TEAMS + namespace;
-    }
-
-    /** The Synod namespace whose team, if there is one, owns a node; empty outside {@link #TEAMS}. */
-    public static String teamOf(String path) {
-        if (!path.startsWith(BELOW_TEAMS)) {
-            return "";
-        }
-        int end = path.indexOf('/', BELOW_TEAMS.length());
-        return path.substring(BELOW_TEAMS.length(), end < 0 ? path.length() : end);
     }
 
     /** The number that a sequential name ends with: ten digits, or a minus and as many as it takes. */

@@ -20,6 +20,7 @@ import dev.synod.state.Growth;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.StoreCommand;
+import dev.synod.state.TeamPaths;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -79,7 +80,7 @@ public sealed interface TreeCommand extends StoreCommand {
                 for (TreeOperation operation : transaction) {
                     if (operation.enlarges()) {
                         enlarges = true;
-                        teams.add(Paths.teamOf(operation.path()));
+                        teams.add(TeamPaths.teamOf(operation.path()));
                         bytes += Paths.memoryOf(operation.path()) + dataBytes(operation);
                     }
                 }

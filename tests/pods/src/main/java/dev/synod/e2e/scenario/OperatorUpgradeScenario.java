@@ -223,7 +223,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
         Neighbour staging = staging();
 
         staging.fillItsShare();
-        others.forEach(team -> team.synodctl("kv put after " + "x".repeat(2_000)));
+        others.forEach(team -> team.synodctl("kv put after %s".formatted("x".repeat(2_000))));
         figure("answers to the flood", staging.flood().toString());
         others.forEach(team -> team.assertNoRunWasMissedSince(Instant.ofEpochMilli(before.wallMillis())));
         staging.tryEveryCall("default", Workloads.KEPT, held.token());

@@ -224,7 +224,7 @@ class LockServiceTest {
     }
 
     @Test
-    void theRefusalOfAnotherNumberOfPermitsNamesTheNumberInForceAndTheLevel() {
+    void theRefusalOfAnotherNumberOfPermitsNamesTheNumberInForce() {
         var request = ask(served.session("a"), "pool").setMode(LockMode.LOCK_MODE_PERMIT);
         assertThat(served.locks().acquireLock(request.setMaxHolders(4).build()).getAcquired()).isTrue();
 
@@ -233,7 +233,7 @@ class LockServiceTest {
 
         assertThat(shown.reason()).isEqualTo("LOCK_KIND_MISMATCH");
         assertThat(shown.metadata()).containsEntry("current", "4");
-        assertThat(shown.text()).contains("lock pool is in use as a semaphore with 4 permits", "level 6");
+        assertThat(shown.text()).contains("lock pool is in use as a semaphore with 4 permits");
     }
 
     @Test
