@@ -125,9 +125,9 @@ final class Levels extends Part {
     }
 
     private List<MemberRef> votersWithoutFloor() {
-        return context.replica.configuration().voters().stream()
-                .filter(voter -> !voter.uuid().equals(context.self) && !supportsFloor(recent(voter.uuid())))
-                .toList();
+        List<MemberRef> voters = new ArrayList<>(context.replica.configuration().voters());
+        voters.removeIf(voter -> voter.uuid().equals(context.self) || supportsFloor(recent(voter.uuid())));
+        return voters;
     }
 
     /** See {@link Member#refusalOfPeers}. */
