@@ -1,7 +1,6 @@
 """The operators as the chart starts them, and members as a kubelet would. They end with the namespace of the test."""
 
 import base64
-import base64
 import http.client
 import itertools
 import json
