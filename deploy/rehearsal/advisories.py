@@ -38,12 +38,12 @@ ADVISORIES = [
 ]
 
 
-def write_database(file, built):
+def write_database(file: Path, built: str) -> None:
     database = sqlite3.connect(file)
     database.executescript(TABLES)
     database.execute("INSERT INTO db_metadata VALUES (?, 6, 0, 0)", [built])
 
-    def insert(table, *values):
+    def insert(table: str, *values: object) -> int | None:
         return database.execute(f"INSERT INTO {table} VALUES (NULL{', ?' * len(values)})", values).lastrowid
 
     for package, severity, state in ADVISORIES:
@@ -58,7 +58,7 @@ def write_database(file, built):
     database.close()
 
 
-def publish(folder, age):
+def publish(folder: Path, age: timedelta) -> None:
     folder.mkdir(parents=True)
     built = (datetime.now(timezone.utc) - age).strftime("%Y-%m-%dT%H:%M:%SZ")
     write_database(folder / "vulnerability.db", built)
@@ -71,13 +71,13 @@ def publish(folder, age):
 
 
 class QuietHandler(SimpleHTTPRequestHandler):
-    def log_message(self, *_):
+    def log_message(self, format: str, *args: object) -> None:
         pass
 
 
 root = Path(sys.argv[1])
 publish(root / "current/v6", timedelta(hours=1))
 publish(root / "outdated/v6", timedelta(days=6))
-server = HTTPServer(("127.0.0.1", 0), functools.partial(QuietHandler, directory=root))
+server = HTTPServer(("127.0.0.1", 0), functools.partial(QuietHandler, directory=str(root)))
 print(f"http://127.0.0.1:{server.server_port}", flush=True)
 server.serve_forever()
