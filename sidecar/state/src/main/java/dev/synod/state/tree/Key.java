@@ -56,7 +56,7 @@ final class Key implements Probe, Comparable<Key> {
         return name;
     }
 
-    /** See {@link Paths#teamOf}. */
+    /** See {@link TeamPaths#teamOf}. */
     String team() {
         return group.equals(TeamPaths.TEAMS) ? name : TeamPaths.teamOf(group);
     }
