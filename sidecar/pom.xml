@@ -21,11 +21,11 @@
         <module>paxos</module>
         <module>state</module>
         <module>storage</module>
-        <module>member</module>
-        <module>agent</module>
         <module>claim</module>
         <module>job</module>
         <module>group</module>
+        <module>member</module>
+        <module>agent</module>
         <module>api</module>
         <module>spec</module>
         <module>log</module>

@@ -24,6 +24,11 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-state</artifactId>
         </dependency>
+        <!-- The planner of groups, which the leader runs. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-group</artifactId>
+        </dependency>
         <!-- Nullness annotations, compile time only. -->
         <dependency>
             <groupId>org.jspecify</groupId>

@@ -11,8 +11,7 @@ import java.util.function.LongSupplier;
  *   <li>A pod is ready until the sidecar observes something else. So work goes on without an operator.
  *   <li>A pod that has been unready for a minute is on trial, because its readiness may wait for work. A pod
  *   that waits for the {@link WorkProbe} is on trial at once.
- *   <li>A trial that ends without readiness is repeated after a backoff. Restarts of the application reset
- *   neither the minute nor the backoff, so a crash loop gets its trials, and no more than these.
+ *   <li>Restarts of the application do not reset that minute, so a crash loop gets its trials too.
  * </ol>
  *
  * <p>Not thread-safe.
@@ -27,8 +26,6 @@ public final class PodStanding {
             workload selects; a copy needs synod.dev/agent-of and synod.dev/candidate of its original, as \
             far as that has them""";
 
-    private static final long FIRST_BACKOFF_NANOS = 10_000_000_000L;
-    private static final long BACKOFF_NANOS_MAX = 300_000_000_000L;
     private static final int TRIED_MAX = 256;
 
     private enum Readiness {
@@ -43,7 +40,6 @@ public final class PodStanding {
 
     private final LongSupplier clock;
     private final WorkProbe probe = new WorkProbe();
-    private final CrashCounts crashCounts = new CrashCounts();
     /** The jobs that have had their trial since the pod was last ready. */
     private final Set<String> tried = new TreeSet<>();
     private boolean isCopy;
@@ -51,15 +47,12 @@ public final class PodStanding {
     private Readiness readiness = Readiness.ASSUMED;
     /** When it entered that state. */
     private long enteredNanos;
-    /** When its last trial ended, and the backoff after that; 0 if it has had none since it was ready. */
-    private long trialEndedNanos;
-    private long backoffNanos;
+    private String version = "";
 
     /** Creates the standing of a pod that has just started, on a monotonic clock. */
     public PodStanding(LongSupplier clock) {
         this.clock = clock;
         this.enteredNanos = clock.getAsLong();
-        this.trialEndedNanos = enteredNanos;
     }
 
     /** Takes what Kubernetes shows of the pod. */
@@ -69,7 +62,6 @@ public final class PodStanding {
             return;
         }
         tried.clear();
-        backoffNanos = 0;
         enter(switch (readiness) {
             case ASSUMED -> hasLasted() ? Readiness.LOST : Readiness.STARTING;
             case READY -> Readiness.LOST;
@@ -118,18 +110,9 @@ public final class PodStanding {
         return isReady() ? Standing.READY : Standing.NOT_READY;
     }
 
-    /** The standing for work that lasts, such as shards. Its trial ends with {@link #lostWork}. */
+    /** The standing for work that lasts, such as shards. The plan of their group decides on the trials. */
     public Standing forLastingWork() {
-        boolean isInBackoff = clock.getAsLong() - trialEndedNanos < backoffNanos;
-        return withTrial((probe.isWaiting() || hasLasted()) && !isInBackoff);
-    }
-
-    /** The last block of some lasting work has ended, for whatever reason. */
-    public void lostWork() {
-        if (forLastingWork() == Standing.ON_TRIAL) {
-            trialEndedNanos = clock.getAsLong();
-            backoffNanos = Math.min(Math.max(2 * backoffNanos, FIRST_BACKOFF_NANOS), BACKOFF_NANOS_MAX);
-        }
+        return withTrial(probe.isWaiting() || hasLasted());
     }
 
     /**
@@ -157,8 +140,13 @@ public final class PodStanding {
         return probe;
     }
 
-    /** What earlier processes of this pod have learned about crashes. */
-    public CrashCounts crashCounts() {
-        return crashCounts;
+    /** Takes the version of the pod, which is the same for all pods from one template. */
+    public void observeVersion(String ofPod) {
+        version = ofPod;
+    }
+
+    /** The version of the pod; empty if it is unknown. */
+    public String version() {
+        return version;
     }
 }

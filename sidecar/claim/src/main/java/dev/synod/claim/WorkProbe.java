@@ -10,13 +10,14 @@ import java.util.List;
 public final class WorkProbe {
     /** Work that the probe waits for. */
     public interface Work {
-        /** Why the work has not succeeded for this time yet; empty if it has, or if there is none to do. */
-        String problem(long nanos);
+        /** Why the work has not succeeded yet; empty if it has, or if there is none to do. */
+        String problem();
     }
 
     private final List<Work> all = new ArrayList<>();
     private boolean wasAsked;
     private boolean hasPassed;
+    private long askedNanos;
 
     WorkProbe() {}
 
@@ -29,16 +30,22 @@ public final class WorkProbe {
     /** Returns why the probe fails, if it asks for success during this time; empty if it passes. */
     public String ask(long nanos) {
         wasAsked = true;
+        askedNanos = nanos;
         if (hasPassed) {
             return "";
         }
         // All are asked, because each remembers that it has passed.
-        List<String> problems = all.stream().map(work -> work.problem(nanos)).toList();
+        List<String> problems = all.stream().map(Work::problem).toList();
         String problem = all.isEmpty()
                 ? "the application has not joined a group yet"
                 : problems.stream().filter(text -> !text.isEmpty()).findFirst().orElse("");
         hasPassed = problem.isEmpty();
         return problem;
+    }
+
+    /** How long work must run to count as successful, according to the last request. */
+    public long askedNanos() {
+        return askedNanos;
     }
 
     /** Whether the readiness of the pod waits for this probe. */

@@ -8,13 +8,13 @@ import dev.synod.claim.Standing;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Obstacle;
+import dev.synod.group.ReplicaFacts.Failure;
+import dev.synod.group.ReplicaFacts.Obstacle;
+import dev.synod.group.ReplicaFacts.Report;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>While its number of shards is in force, it holds the shared lock of that number. It takes shards only
  *   after a view from after that grant has shown no lock of another number. Of two numbers, the one with the
  *   later grant sees the other, so their blocks never overlap.
- *   <li>It queues for the shards that the {@link Plan} gives to it, and leaves the other queues.
- *   <li>It signals a block when the planned next owner is queued, and releases the lock when the block ends.
- *   <li>It also takes shards that have been free for long, because their planned owner may be frozen, or
- *   unable to watch the group.
+ *   <li>It queues for the shards that the plan assigns to it, and leaves the other queues.
+ *   <li>It signals the block of a shard that is no longer its own when the next owner is queued, or when
+ *   there is none. It releases the lock when the block ends.
+ *   <li>It reports in its record what only it knows, such as the end of a block. The {@link Planner} decides.
  *   <li>To leave, it says so in its record, and hands its shards over in the same way. Then it releases the
  *   shared lock, and deletes its record. In a copy of a pod it does the same, but keeps its record.
  * </ol>
@@ -42,12 +42,9 @@ public final class GroupClaim {
     private final String id;
     private final Alarm alarm;
     private final Registration registration;
-    private final Failures failures;
-    private final Crashes crashes;
-    private final Absences absences;
     private final Obstacles obstacles;
     private final Shards shards;
-    private final Trial trial;
+    private final Proof proof;
     private final Backoff watchBackoff = new Backoff();
     /** The events that arrived while another one was being handled. */
     private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
@@ -65,10 +62,10 @@ public final class GroupClaim {
     private @Nullable Long joinedNanos;
     private ReplicaState state = ReplicaState.STARTING;
     private Standing standing = Standing.READY;
-    /** Its name in the crash counts of its pod; null before it has joined, and after it has stopped. */
-    private @Nullable String nameInPod;
-    /** Whether its last view is of a watch that has failed, so that it may have missed replicas that left. */
-    private boolean hasMissedViews;
+    private int probeSeconds;
+    /** Since when another replica has its address; null while none has. */
+    private @Nullable Long twinNanos;
+    private boolean hasReportedTwin;
     private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
@@ -82,11 +79,6 @@ public final class GroupClaim {
     private int reportedCount;
     /** It asks for no lock before this time. */
     private long refusedUntilNanos;
-
-    /** The free shards that become overdue at {@link #overdueNanos}. */
-    private final BitSet lingering = new BitSet();
-    private final BitSet overdue = new BitSet();
-    private long overdueNanos;
 
     /**
      * Creates a replica that does nothing until {@link #begin}.
@@ -102,15 +94,11 @@ public final class GroupClaim {
         this.id = id;
         this.alarm = new Alarm(session, () -> handle(() -> {}));
         this.registration = new Registration(session, owner, this::handle, this::refused);
-        this.failures = new Failures(settings.shardCount());
-        this.crashes = new Crashes(id, settings.shardCount());
-        this.absences = new Absences(settings.shardCount());
+        this.proof = new Proof(owner);
         this.obstacles = new Obstacles(owner, alarm);
-        this.shards = new Shards(settings, times, owner, this::request, failures, crashes, alarm);
-        this.trial = new Trial(owner, shards, failures, crashes);
+        this.shards = new Shards(settings, times, owner, this::request, proof, alarm);
         this.reportedCount = settings.shardCount();
         this.refusedUntilNanos = session.nowNanos();
-        this.overdueNanos = session.nowNanos();
     }
 
     // ---- from the owner and the session -------------------------------------------------------------------
@@ -130,30 +118,43 @@ public final class GroupClaim {
 
     /** The client is alive. The replica looks whether the standing of its pod has changed. */
     public void pinged() {
-        if (currentStanding() != standing) {
+        checkProof();
+        if (proof.standing() != standing || proof.probeSeconds() != probeSeconds) {
             handle(() -> {});
         }
     }
 
     /** See {@link dev.synod.claim.WorkProbe.Work#problem}. */
-    public String problem(long nanos) {
+    public String problem() {
+        pinged();
+        String problem = reasonAgainstProof();
+        return problem.isEmpty() ? proof.problem() : problem;
+    }
+
+    private void checkProof() {
+        if (proof.isOpen()) {
+            shards.measureBlocks();
+            if (outlook != null && reasonAgainstProof().isEmpty()) {
+                proof.check(outlook, isSilent());
+            }
+        }
+    }
+
+    private String reasonAgainstProof() {
         if (givesShardsAway()) {
             return ending == null ? PodStanding.OF_COPY : "the replica is leaving";
         }
         // The wait also gives the client the time to join its other groups.
-        if (outlook == null || joinedNanos == null || state == ReplicaState.STARTING
+        if (joinedNanos == null || state == ReplicaState.STARTING
                 || session.nowNanos() - joinedNanos < Timing.PROOF_NANOS) {
             return "the replica is still joining";
         }
-        if (obstacles.current() == Obstacle.NOT_ASKING || obstacles.current() == Obstacle.NO_WATCH) {
-            return obstacles.current().text();
-        }
-        return trial.problem(nanos, outlook, isSilent());
+        return obstacles.current() == Obstacle.NO_MEMORY ? "" : obstacles.current().text();
     }
 
     /** The block that was started with this token has ended. */
     public void ended(int shard, long token, BlockEnd end) {
-        handle(() -> shards.ended(shard, token, end, Objects.requireNonNull(outlook)));
+        handle(() -> shards.ended(shard, token, end));
     }
 
     /** Gives the shards away, and leaves the group when their blocks have ended. */
@@ -199,13 +200,6 @@ public final class GroupClaim {
         registration.stop();
         locks().forEach(LockClaim::stop);
         owner.reserve(0);
-        if (nameInPod != null) {
-            trial.noteWork(false);
-            owner.standing().crashCounts().put(nameInPod,
-                    crashes.died(ending == null ? shards.running() : new BitSet(),
-                            crashes.isTrial(standing, shards.size())));
-            nameInPod = null;
-        }
     }
 
     private List<LockClaim> locks() {
@@ -267,31 +261,14 @@ public final class GroupClaim {
     private void seen(GroupView view) {
         watchBackoff.reset();
         obstacles.watched(true);
-        // After an outage, sessions end whose clients are alive and have not returned yet.
-        crashes.seen(view, state != ReplicaState.STARTING && !hasMissedViews, session.nowNanos());
-        hasMissedViews = false;
-        absences.seen(view, session.nowNanos());
-        outlook = new Outlook(view, id, settings.shardCount(), absences.reserved());
-        absences.voted(outlook, session.nowNanos());
-        lingering.and(outlook.unclaimed);
-        overdue.and(outlook.unclaimed);
+        outlook = new Outlook(view, id, settings.shardCount());
         Replica own = view.replica(id);
-        registration.seen(view.revision(), own == null ? null : own.record());
+        registration.seen(view.revision(), own != null);
         if (joinedNanos == null && view.isFullFor(id)) {
             leave(new Ending.Full());
         } else if (joinedNanos == null && own != null && ending == null) {
             joinedNanos = session.nowNanos();
-            recallCrashes(view.name() + ' ' + settings.shardCount() + ' ' + own.identity());
             owner.joined(own.joinRevision());
-        }
-    }
-
-    private void recallCrashes(String name) {
-        nameInPod = name;
-        byte[] counts = owner.standing().crashCounts().take(name);
-        // A client that names its previous shards has not crashed.
-        if (counts.length > 0 && settings.previous().isEmpty()) {
-            crashes.recall(counts);
         }
     }
 
@@ -299,7 +276,6 @@ public final class GroupClaim {
         if (!error.isTemporary()) {
             refused(error);
         }
-        hasMissedViews = true;
         // Without a leader, no replica can watch, and none could store that.
         obstacles.watched(error.code().equals("UNAVAILABLE"));
         cancelWatch = session.schedule(watchBackoff.nanos(session.random()), () -> handle(this::watch));
@@ -338,15 +314,13 @@ public final class GroupClaim {
 
     private void advance() {
         followStanding();
-        absences.advance(alarm);
         findObstacle();
         if (outlook != null) {
             state = nextState(outlook);
             checkCount(outlook);
             moveShards(outlook);
-            trial.noteWork(!shards.running().isEmpty());
             keepCountLock(outlook);
-            failures.advance(shards.numbers(), outlook, alarm);
+            reportTwin(outlook);
             findObstacle();
         }
         // A replica that has never been able to watch stores its record only to show that.
@@ -360,17 +334,26 @@ public final class GroupClaim {
     }
 
     private void followStanding() {
-        trial.noteWork(!shards.running().isEmpty());
-        Standing next = currentStanding();
+        Standing next = proof.standing();
         if (next == Standing.COPY && !givesShardsAway()) {
             leavingNanos = session.nowNanos();
             owner.warn(new Warning.Copy());
         }
         standing = next;
+        probeSeconds = proof.probeSeconds();
     }
 
-    private Standing currentStanding() {
-        return trial.standing(outlook, this::hasBeenInGroup);
+    /** The record of a dead process can stay for its TTL. */
+    private void reportTwin(Outlook now) {
+        if (!now.hasTwin) {
+            twinNanos = null;
+            return;
+        }
+        twinNanos = twinNanos == null ? session.nowNanos() : twinNanos;
+        if (!hasReportedTwin && alarm.hasPassed(twinNanos + session.ttlNanos() + Timing.START_NANOS)) {
+            hasReportedTwin = true;
+            owner.warn(new Warning.SameAddress());
+        }
     }
 
     private boolean givesShardsAway() {
@@ -387,7 +370,7 @@ public final class GroupClaim {
     }
 
     private void moveShards(Outlook now) {
-        BitSet wanted = wantedShards(now);
+        BitSet wanted = mayStart(now) ? now.assigned : new BitSet();
         shards.advance(new CurrentWishes(now, wanted));
         boolean mayAsk = !wanted.isEmpty() && obstacles.current() != Obstacle.NO_MEMORY;
         if (mayAsk && alarm.hasPassed(refusedUntilNanos) && !shards.request(wanted)) {
@@ -400,33 +383,31 @@ public final class GroupClaim {
     }
 
     private ReplicaRecord record() {
+        List<Failure> errors = shards.errors();
+        ReplicaRecord record = record(errors);
+        for (int kept = errors.size() - 1; kept >= 0 && !record.fits(); kept--) {
+            record = record(errors.subList(0, kept));
+        }
+        return record;
+    }
+
+    private ReplicaRecord record(List<Failure> errors) {
         // Later, its previous shards would only be in the way of a replica that returns with newer ones.
         boolean isReturning = !settings.previous().isEmpty() && state != ReplicaState.LEAVING
                 && !hasBeenInGroup(Timing.SETTLE_NANOS);
-        return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,
-                failures.failed(), failures.error(), shards.stuck(), details()).fitting();
-    }
-
-    private ReplicaDetails details() {
-        BitSet own = shards.numbers();
         Obstacle obstacle = obstacles.current();
         int limit = switch (obstacle) {
             case NONE -> 0;
             case NO_MEMORY -> shards.size();
             case NOT_ASKING, NO_WATCH -> shards.started();
         };
-        SortedMap<Integer, BitSet> reserved = absences.reserved();
-        return new ReplicaDetails(standing, failures.health(own), obstacle, limit, failures.lent(),
-                crashes.suspects(own), crashes.highest(own), absences.followed(), returnSeconds(),
-                List.copyOf(reserved.keySet()), crashes.delayed(shards.running()),
-                List.copyOf(reserved.values()), failures.recovered(), trial.retry(),
-                trial.isInCrashLoop(outlook));
-    }
-
-    /** Shards wait neither for a copy, nor for a replica that is likely to crash again. */
-    private int returnSeconds() {
-        boolean mayCrash = crashes.isLooping() || crashes.highest(shards.running()) > 0;
-        return standing == Standing.COPY || mayCrash ? 0 : times.returnSeconds();
+        PodStanding pod = owner.standing();
+        var report = new Report(pod.version().hashCode(), probeSeconds, pod.hasLostReadiness(),
+                shards.endedAs(BlockEnd.Returned.class), errors);
+        var facts = new ReplicaFacts(standing, obstacle, limit,
+                standing == Standing.COPY ? 0 : times.returnSeconds(), new BitSet(), report);
+        return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,
+                shards.endedAs(BlockEnd.Failed.class), "", shards.stuck(), facts.encode());
     }
 
     private ReplicaState nextState(Outlook now) {
@@ -454,7 +435,7 @@ public final class GroupClaim {
             isCleared = true;
         }
         int inForce = now.countInForce;
-        if (now.hasOwnRecord && !givesShardsAway() && settings.shardCount() != 0
+        if (now.hasOwnRecord && !givesShardsAway() && settings.shardCount() != 0 && inForce != 0
                 && inForce != reportedCount) {
             reportedCount = inForce;
             if (!now.isInForce) {
@@ -483,37 +464,6 @@ public final class GroupClaim {
         return takesShards(now) && isCleared && obstacles.current() != Obstacle.NOT_ASKING;
     }
 
-    private BitSet wantedShards(Outlook now) {
-        var wanted = new BitSet();
-        if (!mayStart(now)) {
-            lingering.clear();
-            overdue.clear();
-            return wanted;
-        }
-        wanted.or(now.planned);
-        if (now.standing != Standing.READY) {
-            wanted.andNot(now.held); // the view may not show yet that it has given a failed shard up
-        }
-        if (state == ReplicaState.STARTING) {
-            wanted.and(settings.previous());
-        } else if (now.isPreferred) {
-            findOverdueShards(now);
-            wanted.or(overdue);
-        }
-        return wanted;
-    }
-
-    private void findOverdueShards(Outlook now) {
-        if (lingering.isEmpty() || alarm.hasPassed(overdueNanos)) {
-            overdue.or(lingering);
-            lingering.or(now.unclaimed);
-            overdueNanos = session.nowNanos() + Timing.OVERDUE_NANOS;
-            if (!lingering.isEmpty()) {
-                alarm.ringAt(overdueNanos);
-            }
-        }
-    }
-
     private final class CurrentWishes implements Shards.Wishes {
         private final Outlook now;
         private final BitSet wanted;
@@ -529,8 +479,8 @@ public final class GroupClaim {
         }
 
         @Override
-        public Outlook outlook() {
-            return now;
+        public boolean isAssigned(int shard) {
+            return now.assigned.get(shard);
         }
 
         /** A view can show the grant before its answer arrives, and may already plan the next move. */
@@ -542,16 +492,19 @@ public final class GroupClaim {
         @Override
         public @Nullable Signal reasonToGo(int shard, long token) {
             if (givesShardsAway()) {
-                boolean mayGo = denial != null || !now.lackingSuccessor.get(shard)
+                boolean mayGo = denial != null || now.readyToMove.get(shard)
                         || alarm.hasPassed(leavingNanos + Timing.SUCCESSOR_NANOS);
                 return mayGo ? Signal.LEAVING : null;
             }
-            // Without its own record, a view does not count its vote, and plans as if it were leaving.
+            // Without its own record, a view may not count its vote.
             if (!now.hasOwnRecord || now.revision < token) {
                 return null;
             }
             if (!now.isInForce) {
                 return Signal.OTHER_COUNT;
+            }
+            if (now.paused.get(shard)) {
+                return Signal.PAUSED;
             }
             return now.readyToMove.get(shard) ? Signal.BALANCE : null;
         }

@@ -73,12 +73,14 @@ public interface GroupOwner {
 
     /** Why a block must end. */
     enum Signal {
-        /** Another replica has fewer shards, or has lent this one, and waits for it. */
+        /** The plan gives the shard to another replica. */
         BALANCE,
         /** The replica leaves. */
         LEAVING,
         /** Another number of shards is in force. */
-        OTHER_COUNT
+        OTHER_COUNT,
+        /** A person has paused the shard. */
+        PAUSED
     }
 
     /** Why a replica does less than its client expects. */
@@ -90,13 +92,13 @@ public interface GroupOwner {
         record Stuck(int shard) implements Warning {}
 
         /** The replica takes no further shard. */
-        record Hindered(ReplicaDetails.Obstacle obstacle) implements Warning {}
+        record Hindered(ReplicaFacts.Obstacle obstacle) implements Warning {}
 
         /** The replica gets no shards, because its pod is a copy. */
         record Copy() implements Warning {}
 
-        /** The block of a shard starts only after a pause, because this number of its owners have died. */
-        record Crashing(int crashes) implements Warning {}
+        /** Another live replica has the same identity and value, so neither can locate the other. */
+        record SameAddress() implements Warning {}
 
         /** The cluster refuses a call until it is repaired, for example because it is full. */
         record Delayed(CallError error) implements Warning {}

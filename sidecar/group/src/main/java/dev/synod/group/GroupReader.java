@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** Builds the view of a group from the keys and locks in the state of a member. */
+/** Reads a group from the keys and locks in the state of a member. */
 public final class GroupReader {
     /** Replicas that join at the same moment can exceed their limit for a short time. */
     private static final int RECORDS_MAX = 2 * GroupSettings.REPLICAS_MAX;
@@ -54,14 +54,16 @@ public final class GroupReader {
     }
 
     /** Reads the group that has this name, with its namespace. */
-    public static GroupView read(StateMachine state, String group) {
+    public static StoredGroup read(StateMachine state, String group) {
         var reader = new GroupReader(state, group);
         reader.readRecords();
         reader.readLocks(GroupLock.COUNT);
         reader.readLocks(GroupLock.SHARD);
         List<Replica> replicas = reader.found.values().stream().map(Found::complete)
                 .sorted(Comparator.comparing(Replica::identity)).toList();
-        return new GroupView(group.substring(group.indexOf('/') + 1), state.revision(), replicas);
+        List<KeyValue> plan = state.firstValues(KeyRange.of(GroupNames.stored(group, GroupNames.PLAN)), 1,
+                PlanCodec.BYTES_MAX);
+        return new StoredGroup(group, state.revision(), replicas, plan.isEmpty() ? null : plan.getFirst());
     }
 
     private void readRecords() {

@@ -1,10 +1,10 @@
 package dev.synod.group;
 
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Obstacle;
+import dev.synod.group.ReplicaFacts.Obstacle;
 import org.jspecify.annotations.Nullable;
 
-/** Notices that a replica cannot start further blocks, so that it can tell its client and the others. */
+/** Notices that a replica cannot start further blocks, so that it can tell its client and the planner. */
 final class Obstacles {
     private final GroupOwner owner;
     private final Alarm alarm;

@@ -44,9 +44,9 @@ final class Registration {
         this.nextNanos = session.nowNanos();
     }
 
-    /** Compares the key with a view, because anybody with the right to write can delete or change it. */
-    void seen(long revision, @Nullable ReplicaRecord record) {
-        if (cancel == null && revision >= storedRevision && stored != null && !stored.equals(record)) {
+    /** Looks for the key in a view, because anybody with the right to write can delete it. */
+    void seen(long revision, boolean exists) {
+        if (cancel == null && revision >= storedRevision && stored != null && !exists) {
             isUncertain = true;
         }
     }

@@ -1,6 +1,5 @@
 package dev.synod.group;
 
-import dev.synod.claim.Standing;
 import java.util.BitSet;
 
 /**
@@ -32,18 +31,11 @@ public record Replica(String id, String identity, long joinRevision, ReplicaReco
         return state() == ReplicaState.LEAVING;
     }
 
-    /** Its details, or the assumed ones if it has none. */
-    ReplicaDetails details() {
-        return record.details() == null ? ReplicaDetails.assumed(record.failed()) : record.details();
-    }
-
-    boolean isReady() {
-        return !isLeaving() && details().standing() == Standing.READY;
-    }
-
-    /** Whether its shards wait for its identity when it has gone. */
-    boolean isExpectedBack() {
-        return details().returnSeconds() > 0 && !identity.isEmpty();
+    /** Whether both stay, and a client cannot tell them apart when it locates a key. */
+    boolean hasSameAddress(Replica other) {
+        return !id.equals(other.id) && !isLeaving() && !other.isLeaving() && identity.equals(other.identity)
+                && record.settings().value().length() > 0
+                && record.settings().value().equals(other.record.settings().value());
     }
 
     boolean hasRecord() {

@@ -9,56 +9,38 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a replica publishes about itself, in a key that ends with its session. Later releases may append
- * fields, which this one ignores.
+ * What a replica publishes about itself, in a key that ends with its session.
  *
- * @param failed the shards whose work has recently failed at this replica
- * @param error the error of the last of these failures
+ * @param failed the shards whose blocks have failed, until the plan has counted that. A replica of release
+ *     0.10.0 keeps them for a minute
+ * @param error the last error of a replica of release 0.10.0
  * @param stuck the shards whose blocks ignore their signal
- * @param details null for a stranger, if they are malformed, and in a record that release 0.8.0 has stored
+ * @param details its {@link ReplicaFacts}. Views pass them on unchanged, for replicas of release 0.10.0
  */
 public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet failed, String error,
-        BitSet stuck, @Nullable ReplicaDetails details) {
-    private static final int FORMAT = 1;
-    private static final int ERROR_BYTES_MAX = 256;
+        BitSet stuck, Bytes details) {
+    static final int ERROR_BYTES_MAX = 256;
 
-    /** Stands for a claimant without a record, whose shards others should take over. */
+    private static final int FORMAT = 1;
+
+    /** Stands for a claimant without a record. */
     static ReplicaRecord ofStranger(int shardCount) {
         return new ReplicaRecord(new GroupSettings(shardCount, 0, Bytes.EMPTY, new BitSet()),
-                ReplicaState.LEAVING, new BitSet(), "", new BitSet(), null);
+                ReplicaState.LEAVING, new BitSet(), "", new BitSet(), Bytes.EMPTY);
     }
 
-    /**
-     * This record, cut to the size above which members ignore it. Plans depend on the sets of its details,
-     * so they are left out only if a shorter error does not suffice.
-     */
-    ReplicaRecord fitting() {
-        if (details == null || withError("").excess() <= 0) {
-            return withFittingError();
-        }
-        return new ReplicaRecord(settings, state, failed, error, stuck, details.shortened())
-                .withFittingError();
+    /** Reads its details. */
+    public ReplicaFacts facts() {
+        return ReplicaFacts.decode(details, settings.shardCount());
     }
 
-    private ReplicaRecord withFittingError() {
-        int excess = error.isEmpty() ? 0 : excess();
-        if (excess <= 0) {
-            return this;
-        }
-        int kept = Math.max(0, error.codePointCount(0, error.length()) - excess);
-        return withError(error.substring(0, error.offsetByCodePoints(0, kept)));
-    }
-
-    private ReplicaRecord withError(String other) {
-        return new ReplicaRecord(settings, state, failed, other, stuck, details);
-    }
-
-    private int excess() {
-        return encode().length() - GroupNames.RECORD_BYTES_MAX;
+    /** Members ignore a larger record. */
+    boolean fits() {
+        return encode().length() <= GroupNames.RECORD_BYTES_MAX;
     }
 
     Bytes encode() {
-        var out = new ByteWriter(64);
+        var out = new ByteWriter(160);
         out.writeByte(FORMAT);
         out.writeByte(state.ordinal());
         out.writeNaturalInt(settings.shardCount());
@@ -68,9 +50,7 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
         writeShards(out, failed);
         out.writeText(error, ERROR_BYTES_MAX);
         writeShards(out, stuck);
-        if (details != null) {
-            out.writeBytes(details.encode());
-        }
+        out.writeBytes(details);
         return Bytes.of(out.toArray());
     }
 
@@ -87,8 +67,7 @@ public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet f
             var settings = new GroupSettings(count, in.readNaturalInt(), in.readSizedBytes(),
                     readShards(in, count));
             return new ReplicaRecord(settings, ReplicaState.values()[state], readShards(in, count),
-                    in.readText(ERROR_BYTES_MAX), readShards(in, count),
-                    ReplicaDetails.decode(in.readBytes(in.remaining()), count));
+                    in.readText(ERROR_BYTES_MAX), readShards(in, count), in.readBytes(in.remaining()));
         } catch (MalformedException | IllegalArgumentException e) {
             return null;
         }

@@ -2,6 +2,7 @@ package dev.synod.group;
 
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
+import dev.synod.group.ReplicaFacts.Failure;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,18 +26,19 @@ final class Shards {
         @Nullable
         Signal reasonToGo(int shard, long token);
 
-        Outlook outlook();
+        /** Whether the plan lets this replica run the shard. */
+        boolean isAssigned(int shard);
     }
 
     private enum Phase {
         /** The lock is requested. */
         QUEUED,
-        /** The lock is held. The block waits for the client to ask, or because earlier owners have died. */
+        /** The lock is held. The block waits for the client to ask. */
         READY,
         RUNNING,
         SIGNALLED,
-        /** The block has ended by itself. The lock keeps all replicas from starting it during the pause. */
-        PAUSED,
+        /** The block has ended by itself. The lock stays until the plan has counted that. */
+        ENDED,
         RELEASING
     }
 
@@ -45,9 +47,8 @@ final class Shards {
         final LockClaim lock;
         Phase phase = Phase.QUEUED;
         long sinceNanos;
-        long pauseNanos;
-        /** See {@link Failures#loansMax}. */
-        int loansMax;
+        /** Not null if its block has ended by itself. */
+        @Nullable BlockEnd end;
 
         Shard(int number, LockClaim lock) {
             this.number = number;
@@ -69,24 +70,21 @@ final class Shards {
     private final long finishNanos;
     private final GroupOwner owner;
     private final Function<GroupLock, LockClaim> requests;
-    private final Failures failures;
-    private final Crashes crashes;
+    private final Proof proof;
     private final Alarm alarm;
     private final TreeMap<Integer, Shard> shards = new TreeMap<>();
     private final BitSet stuck = new BitSet();
     private int changes;
-    private boolean hasReturned;
     private long nextSignalNanos;
     private int signalTurns = SIGNAL_TURNS_MIN;
 
     Shards(GroupSettings settings, ReplicaTimes times, GroupOwner owner,
-            Function<GroupLock, LockClaim> requests, Failures failures, Crashes crashes, Alarm alarm) {
+            Function<GroupLock, LockClaim> requests, Proof proof, Alarm alarm) {
         this.settings = settings;
         this.finishNanos = times.finishNanos();
-        this.crashes = crashes;
         this.owner = owner;
         this.requests = requests;
-        this.failures = failures;
+        this.proof = proof;
         this.alarm = alarm;
         this.nextSignalNanos = alarm.nowNanos() - Timing.SIGNALS_NANOS;
     }
@@ -95,39 +93,43 @@ final class Shards {
         return shards.isEmpty();
     }
 
-    /** The shards whose locks it has or wants. */
-    BitSet numbers() {
-        var numbers = new BitSet();
-        shards.keySet().forEach(numbers::set);
-        return numbers;
-    }
-
     int size() {
         return shards.size();
     }
 
-    /** The number of shards whose blocks have started, and run or pause. */
+    /** The number of shards whose blocks have started, and that it still holds. */
     int started() {
-        return (int) shards.values().stream().filter(shard -> shard.hasBlock() || shard.phase == Phase.PAUSED)
+        return (int) shards.values().stream().filter(shard -> shard.hasBlock() || shard.phase == Phase.ENDED)
                 .count();
     }
 
-    /** Whether a block has returned without an error. */
-    boolean hasReturned() {
-        return hasReturned;
+    /** Tells the proof how long the blocks have been running. */
+    void measureBlocks() {
+        for (Shard shard : shards.values()) {
+            if (shard.phase == Phase.RUNNING) {
+                proof.hasRun(shard.number, alarm.nowNanos() - shard.sinceNanos);
+            }
+        }
     }
 
-    /** Whether a block has been running for this time. */
-    boolean hasRun(long nanos) {
-        return shards.values().stream().anyMatch(
-                shard -> shard.phase == Phase.RUNNING && alarm.nowNanos() - shard.sinceNanos >= nanos);
-    }
-
-    /** The shards whose blocks have started, and have not ended. */
-    BitSet running() {
+    /** The shards whose blocks have ended by themselves in this way. */
+    BitSet endedAs(Class<? extends BlockEnd> kind) {
         var numbers = new BitSet();
-        shards.values().stream().filter(Shard::hasBlock).forEach(shard -> numbers.set(shard.number));
+        shards.values().stream().filter(shard -> kind.isInstance(shard.end))
+                .forEach(shard -> numbers.set(shard.number));
         return numbers;
+    }
+
+    /** The different errors of the blocks that have failed, as many as a record can have. */
+    List<Failure> errors() {
+        var byError = new TreeMap<String, BitSet>();
+        for (Shard shard : shards.values()) {
+            if (shard.end instanceof BlockEnd.Failed failed) {
+                byError.computeIfAbsent(failed.error(), _ -> new BitSet()).set(shard.number);
+            }
+        }
+        return byError.entrySet().stream().limit(ReplicaFacts.ERRORS_MAX)
+                .map(entry -> new Failure(entry.getValue(), entry.getKey())).toList();
     }
 
     BitSet stuck() {
@@ -187,9 +189,9 @@ final class Shards {
                 case READY -> startIfAsked(shard, wishes);
                 case RUNNING -> keepRunning(shard, wishes);
                 case SIGNALLED -> reportIfStuck(shard);
-                case PAUSED -> {
-                    if (wishes.reasonToGo(shard.number, shard.lock.token()) != null
-                            || alarm.hasPassed(shard.sinceNanos + shard.pauseNanos)) {
+                case ENDED -> {
+                    if (!wishes.isAssigned(shard.number)
+                            || wishes.reasonToGo(shard.number, shard.lock.token()) != null) {
                         release(shard);
                     }
                 }
@@ -204,11 +206,7 @@ final class Shards {
     private void followLock(Shard shard) {
         LockClaim.State state = shard.lock.state();
         if (state == LockClaim.State.HELD && shard.phase == Phase.QUEUED) {
-            shard.pauseNanos = crashes.backoffNanos(shard.number);
             enter(shard, Phase.READY);
-            if (shard.pauseNanos > 0) {
-                owner.warn(new Warning.Crashing(crashes.count(shard.number)));
-            }
         } else if (state == LockClaim.State.WITHDRAWING || state == LockClaim.State.GONE) {
             boolean hadBlock = shard.hasBlock();
             release(shard);
@@ -221,10 +219,8 @@ final class Shards {
     private void startIfAsked(Shard shard, Wishes wishes) {
         if (!wishes.mayStart() || wishes.reasonToGo(shard.number, shard.lock.token()) != null) {
             release(shard);
-        } else if (alarm.hasPassed(shard.sinceNanos + shard.pauseNanos)
-                && owner.start(shard.number, shard.lock.token())) {
+        } else if (owner.start(shard.number, shard.lock.token())) {
             enter(shard, Phase.RUNNING);
-            shard.loansMax = failures.loansMax(wishes.outlook());
             keepRunning(shard, wishes);
         }
     }
@@ -232,20 +228,10 @@ final class Shards {
     private void keepRunning(Shard shard, Wishes wishes) {
         Signal signal = wishes.reasonToGo(shard.number, shard.lock.token());
         if (signal != null && takeTurnToSignal()) {
+            proof.hasRun(shard.number, alarm.nowNanos() - shard.sinceNanos);
             enter(shard, Phase.SIGNALLED);
             reportIfStuck(shard);
             owner.signalled(shard.number, signal);
-            return;
-        }
-        int number = shard.number;
-        if (failures.awaitsSuccess(number) && alarm.hasPassed(shard.sinceNanos + failures.proofNanos())) {
-            failures.succeeded(number);
-        }
-        if (crashes.awaitsSurvival(number) && alarm.hasPassed(shard.sinceNanos + Crashes.SURVIVAL_NANOS)) {
-            crashes.survived(number);
-        }
-        if (failures.knows(number) && alarm.hasPassed(shard.sinceNanos + Failures.HEALTHY_NANOS)) {
-            failures.forget(number);
         }
     }
 
@@ -270,7 +256,7 @@ final class Shards {
     }
 
     /** The block under this grant has ended. After a signal, any end is the one that was asked for. */
-    void ended(int number, long token, BlockEnd end, Outlook now) {
+    void ended(int number, long token, BlockEnd end) {
         Shard shard = shards.get(number);
         if (shard == null || !shard.hasBlock() || shard.lock.token() != token) {
             return;
@@ -279,17 +265,9 @@ final class Shards {
             release(shard);
             return;
         }
-        crashes.survived(number);
-        if (end instanceof BlockEnd.Failed failed) {
-            shard.pauseNanos = failures.pauseAfterFailure(number, failed.error(),
-                    alarm.nowNanos() - shard.sinceNanos, shard.loansMax, now, alarm.nowNanos());
-        } else {
-            hasReturned = true;
-            failures.succeeded(number);
-            shard.pauseNanos = failures.pauseAfterEnd(number, now);
-        }
-        enter(shard, Phase.PAUSED);
-        alarm.ringAt(shard.sinceNanos + shard.pauseNanos);
+        proof.ended(number, end);
+        shard.end = end;
+        enter(shard, Phase.ENDED);
     }
 
     private void release(Shard shard) {

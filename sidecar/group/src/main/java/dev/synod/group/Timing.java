@@ -1,6 +1,6 @@
 package dev.synod.group;
 
-/** The delays of a replica, except for those after a failure. None of them matters for safety. */
+/** The delays of a group, except for its {@link Backoffs}. None of them matters for safety. */
 public final class Timing {
     static final long SECOND_NANOS = 1_000_000_000;
 
@@ -25,11 +25,19 @@ public final class Timing {
     /** Blocks are signalled one after the other, and all blocks of a replica within about this time. */
     static final long SIGNALS_NANOS = SECOND_NANOS;
 
-    /** After one to two times this, any replica takes a free shard that the planned one has not taken. */
-    public static final long OVERDUE_NANOS = 5 * SECOND_NANOS;
+    /** After this time, others get the shards for which a replica has not asked. */
+    public static final long OVERDUE_NANOS = 8 * SECOND_NANOS;
+
+    /** How long the plan remembers a replica that has died, and how long it outlasts the last one. */
+    public static final long MEMORY_NANOS = 900 * SECOND_NANOS;
 
     /** How long a replica does not ask for locks after one was refused, or had no memory. */
     static final long REFUSED_NANOS = SECOND_NANOS;
 
     private Timing() {}
+
+    /** The plan has times of day, in milliseconds. */
+    static long millis(long nanos) {
+        return nanos / 1_000_000;
+    }
 }

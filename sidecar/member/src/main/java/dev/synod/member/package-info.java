@@ -9,8 +9,8 @@
  *
  * <p>Each further protocol is a {@link dev.synod.member.Part} in a package of its own.
  *
- * <p>It may touch {@code paxos}, {@code state} and values of {@code java.base}: no clock, thread, disk,
- * network, logger, or randomness of its own.
+ * <p>It may touch {@code paxos}, {@code state}, {@code group} and values of {@code java.base}: no clock,
+ * thread, disk, network, logger, or randomness of its own.
  */
 @NullMarked
 package dev.synod.member;

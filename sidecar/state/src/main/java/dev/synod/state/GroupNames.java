@@ -13,12 +13,18 @@ public final class GroupNames {
     /** The beginning of the part of a key that is bound to the session of a replica. */
     public static final String REPLICA = "replica-";
 
+    /** The part of the key in which the leading member stores the plan. */
+    public static final String PLAN = "plan";
+
     /** The beginning of the part of the lock of a shard, which continues with {@code COUNT-NUMBER}. */
     private static final String SHARD = "shard-";
     private static final int COUNT_DIGITS_MAX = 4;
 
     /** The record of a replica is never larger. */
     public static final int RECORD_BYTES_MAX = 1_280;
+
+    /** Only a group with hundreds of replicas has a larger plan, which then needs space as values do. */
+    private static final int SMALL_PLAN_BYTES = 64 << 10;
 
     private GroupNames() {}
 
@@ -71,12 +77,16 @@ public final class GroupNames {
     }
 
     /**
-     * Whether a commit only stores the record of a replica. Like a lock, that is small and ends with its
-     * session, and a failover needs it.
+     * Whether a commit only stores the record of a replica, or a plan. Like a lock, these are small and end
+     * by themselves, and a failover needs them.
      */
-    static boolean storesReplica(Command.Commit commit) {
-        return commit.failure().isEmpty() && commit.success().size() == 1
-                && commit.success().getFirst() instanceof Operation.Put put && put.session() != 0
-                && put.value().length() <= RECORD_BYTES_MAX && isOfGroup(put.key());
+    static boolean keepsGroupAlive(Command.Commit commit) {
+        if (!commit.failure().isEmpty() || commit.success().size() != 1
+                || !(commit.success().getFirst() instanceof Operation.Put put) || !isOfGroup(put.key())) {
+            return false;
+        }
+        return put.session() == 0
+                ? put.key().endsWith('/' + PLAN) && put.value().length() <= SMALL_PLAN_BYTES
+                : put.value().length() <= RECORD_BYTES_MAX;
     }
 }

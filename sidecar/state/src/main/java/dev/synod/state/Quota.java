@@ -77,7 +77,7 @@ final class Quota {
         }
         boolean remembered = commit.request().isRemembered();
         long bytes = Math.max(ofBranch(commit.success(), remembered), ofBranch(commit.failure(), remembered));
-        var kind = GroupNames.storesReplica(commit) ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
+        var kind = GroupNames.keepsGroupAlive(commit) ? Growth.Kind.KEEPS_ALIVE : Growth.Kind.DATA;
         return new Growth(commit.request(), namespacesOf(chargedKeys(commit)), kind, bytes);
     }
 

@@ -90,8 +90,8 @@ final class GroupHold extends Hold implements GroupOwner {
     @Override
     void begin() {
         if (stream.groups().add(name, this)) {
-            leaveProbe = standing().probe().add(nanos -> {
-                String problem = claim.problem(nanos);
+            leaveProbe = standing().probe().add(() -> {
+                String problem = claim.problem();
                 return problem.isEmpty() ? "" : "in the group %s, %s".formatted(name, problem);
             });
             claim.begin();
@@ -259,6 +259,7 @@ final class GroupHold extends Hold implements GroupOwner {
                 case BALANCE -> " moves to another replica";
                 case LEAVING -> " moves, because this replica leaves the group";
                 case OTHER_COUNT -> " ends, because most ready replicas ask for another number of shards";
+                case PAUSED -> " ends, because somebody has paused it";
             });
         }
     }
@@ -300,9 +301,10 @@ final class GroupHold extends Hold implements GroupOwner {
             case Warning.Hindered hindered -> "this replica of the group %s takes no further shard: %s"
                     .formatted(name, hindered.obstacle().text());
             case Warning.Copy _ -> PodStanding.OF_COPY;
-            case Warning.Crashing crashing -> """
-                    shards of the group %s start after a pause, because their last %s owners have died; see \
-                    synodctl group show""".formatted(name, crashing.crashes());
+            case Warning.SameAddress _ -> """
+                    another replica of the group %s has the same identity and the same value, so neither can \
+                    locate the keys of the other; give each process its own address, or run one in each pod"""
+                    .formatted(name);
             case Warning.Delayed delayed -> """
                     this replica of the group %s cannot take shards until the cluster is repaired or has \
                     space (%s)""".formatted(name, delayed.error().reason());

@@ -8,6 +8,7 @@ import dev.synod.coordination.v1.ListGroupsRequest;
 import dev.synod.coordination.v1.ListGroupsResponse;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
+import dev.synod.group.GroupScan;
 import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;

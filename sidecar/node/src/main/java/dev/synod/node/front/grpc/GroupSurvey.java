@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.ReplicaState;
 import dev.synod.coordination.v1.ShardSet;
 import dev.synod.coordination.v1.ShardState;
+import dev.synod.group.GroupScan;
 import dev.synod.node.front.grpc.Survey.Gauge;
 import dev.synod.node.front.grpc.Survey.Sample;
 import dev.synod.node.rpc.GroupMessages;

@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
 import dev.synod.coordination.v1.StuckWork;
+import dev.synod.group.GroupScan;
 import dev.synod.member.Handovers;
 import dev.synod.member.Member;
 import dev.synod.member.Usage;

@@ -1,4 +1,4 @@
-package dev.synod.node.front.grpc;
+package dev.synod.group;
 
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the groups with a prefix in the order of their keys, in one step of the event loop. Names have their
- * namespace. Applications can store other values among those keys, so a group may have no replicas.
+ * namespace. Applications can store other values among those keys, so a group may not exist.
  */
-final class GroupScan {
+public final class GroupScan {
     /** A scan pauses after this many keys that are not records, so that it cannot stall the member. */
     private static final int SKIPS_MAX = 256;
 
@@ -23,7 +23,7 @@ final class GroupScan {
     private int skips;
 
     /** {@code position} is that of an earlier scan with the same prefix, or empty. */
-    GroupScan(StateMachine state, String prefix, String position) {
+    public GroupScan(StateMachine state, String prefix, String position) {
         this.state = state;
         this.prefix = prefix;
         this.ranges = new ArrayDeque<>(ranges(state, prefix));
@@ -31,18 +31,17 @@ final class GroupScan {
     }
 
     private static List<KeyRange> ranges(StateMachine state, String prefix) {
-        if (prefix.contains("/")) {
-            Namespace namespace = Namespace.of(prefix);
-            return List.of(KeyRange.prefix(namespace.stored(GroupNames.PREFIX + namespace.shown(prefix))));
+        int start = prefix.indexOf('/') + 1;
+        if (start > 0) {
+            return List.of(
+                    KeyRange.prefix(prefix.substring(0, start) + GroupNames.PREFIX + prefix.substring(start)));
         }
         return state.namespaceNames().stream().filter(name -> name.startsWith(prefix))
-                .map(name -> new Namespace(name).stored(GroupNames.PREFIX)).sorted().map(KeyRange::prefix)
-                .toList();
+                .map(name -> name + '/' + GroupNames.PREFIX).sorted().map(KeyRange::prefix).toList();
     }
 
     /** The name of the next group; null if the scan is complete, or must continue in a later step. */
-    @Nullable
-    String next() {
+    public @Nullable String next() {
         while (!ranges.isEmpty() && skips < SKIPS_MAX) {
             KeyRange keys = ranges.getFirst();
             KeyRange rest = keys.from().compareTo(position) < 0 ? new KeyRange(position, keys.end()) : keys;
@@ -53,12 +52,12 @@ final class GroupScan {
             }
             String key = first.getFirst().key();
             String group = GroupNames.groupOf(key);
-            if (group == null || !records(group).contains(key)) {
-                position = rest.after(key).from();
+            boolean isRecord = group != null && records(group).contains(key);
+            position = group != null && isRecord ? records(group).end() : rest.after(key).from();
+            if (group == null || !isRecord && !isOnlyPlan(group, key)) {
                 skips++;
                 continue;
             }
-            position = records(group).end();
             // The keys of the group "a" also have the prefix "a/".
             if (group.startsWith(prefix)) {
                 return group;
@@ -67,17 +66,22 @@ final class GroupScan {
         return null;
     }
 
+    private boolean isOnlyPlan(String group, String key) {
+        return key.equals(GroupNames.stored(group, GroupNames.PLAN))
+                && state.firstValues(records(group), 1, 0).isEmpty();
+    }
+
     private static KeyRange records(String group) {
         return GroupNames.numbered(group, GroupNames.REPLICA);
     }
 
     /** The first key that has not been read. */
-    String position() {
+    public String position() {
         return position;
     }
 
     /** Whether {@link #next} has reached the end. */
-    boolean isComplete() {
+    public boolean isComplete() {
         return ranges.isEmpty();
     }
 }

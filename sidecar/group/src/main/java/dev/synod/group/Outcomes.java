@@ -1,0 +1,204 @@
+package dev.synod.group;
+
+import dev.synod.group.ReplicaRow.Fault;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Enters into the plan how work has gone.
+ *
+ * <ol>
+ *   <li>A block that ends by itself starts a backoff for its shard.
+ *   <li>A death counts against the replica, and against the shards that it has started last, if that was in
+ *   the last 30 s.
+ *   <li>If a healthy shard fails or crashes on trial, that counts only against the replica.
+ *   <li>If a shard that fails at its home works on trial elsewhere, its home is in doubt.
+ *   <li>A doubt ends when a shard that has failed at the replica works there. If no such shard works
+ *   elsewhere, any shard will do.
+ * </ol>
+ */
+final class Outcomes {
+    /** Shards that start within this time count as started together. */
+    private static final long TOGETHER_MILLIS = 1_000;
+    /** How long a replica whose share a new version has taken gets no other. Its pod is about to end. */
+    private static final long REST_MILLIS = 120_000;
+
+    private final Planning round;
+    private final Plan plan;
+    private final long nowMillis;
+
+    Outcomes(Planning round) {
+        this.round = round;
+        this.plan = round.plan;
+        this.nowMillis = round.nowMillis;
+    }
+
+    /** The replica has vanished without leaving. */
+    void died(ReplicaRow replica) {
+        List<ShardRow> recent = plan.shards.stream().filter(
+                shard -> shard.runsAt(replica) && nowMillis - shard.sinceMillis < Backoffs.SURVIVAL_MILLIS)
+                .toList();
+        if (recent.isEmpty()) {
+            return;
+        }
+        long lastMillis = recent.stream().mapToLong(shard -> shard.sinceMillis).max().orElseThrow();
+        boolean wasTrial = false;
+        for (ShardRow shard : recent) {
+            boolean isBlamed = lastMillis - shard.sinceMillis <= TOGETHER_MILLIS;
+            boolean isSpared = isOnTrialAwayFromHome(shard, replica) && !shard.hasTrouble();
+            wasTrial |= isBlamed && isSpared;
+            if (isBlamed) {
+                replica.failed.set(shard.number);
+            }
+            if (isBlamed && !isSpared) {
+                shard.crashes++;
+                shard.failedAt = replica;
+            }
+            if (shard.isCrashing()) {
+                shard.waitFor(nowMillis, isBlamed ? Backoffs.afterCrashes(shard.crashes) : 0);
+            }
+        }
+        replica.addFault(Fault.CRASHES, wasTrial ? Backoffs.CRASHES_MIN : 1, Backoffs.SURVIVAL_MILLIS,
+                nowMillis);
+    }
+
+    private static boolean isOnTrialAwayFromHome(ShardRow shard, ReplicaRow replica) {
+        return replica.equals(shard.host) && shard.home != null && !replica.equals(shard.home);
+    }
+
+    /** Follows the locks, and the reports of the replicas. */
+    void follow() {
+        var rows = new TreeMap<String, ReplicaRow>();
+        plan.replicas.forEach(row -> rows.put(row.id, row));
+        for (ShardRow shard : plan.shards) {
+            ReplicaRow owner = shard.holder == null ? null : rows.get(shard.holder.id());
+            if (owner == null) {
+                shard.owner = null;
+                shard.sinceMillis = 0;
+            } else if (!owner.equals(shard.owner)) {
+                granted(shard, owner);
+            }
+            ReplicaRow target = shard.target();
+            if (shard.isAssigned && target != null && target.hasEnded(shard.number)) {
+                ended(shard, target);
+            }
+        }
+        for (ShardRow shard : plan.shards) {
+            if (shard.owner != null && shard.runsAt(shard.owner)) {
+                running(shard, shard.owner);
+            }
+        }
+        round.rankReplicas();
+        plan.shards.forEach(this::endTrial);
+        plan.replicas.forEach(this::forgetFailures);
+    }
+
+    /** The plan follows the locks: a replica that has got a shard keeps it, whatever was planned. */
+    private void granted(ShardRow shard, ReplicaRow owner) {
+        shard.owner = owner;
+        shard.sinceMillis = nowMillis;
+        if (owner.stays() && !shard.goesTo(owner) && !shard.isReserved() && !owner.hasEnded(shard.number)) {
+            round.setHome(shard, owner);
+            round.setHost(shard, null);
+        }
+        shard.isWaiting &= owner.followsPlan();
+    }
+
+    private void ended(ShardRow shard, ReplicaRow replica) {
+        shard.isAssigned = false;
+        shard.crashes = 0;
+        if (!replica.hasJustFailed(shard.number)) {
+            shard.waitFor(nowMillis, Backoffs.afterEnds(++shard.ends));
+            succeeded(shard, replica);
+            excuse(replica, shard);
+            shard.forgetFailures();
+            return;
+        }
+        long ranMillis = replica.equals(shard.owner) ? nowMillis - shard.sinceMillis : 0;
+        int ranSeconds = ranMillis < 0 || ranMillis >= Backoffs.RESET_MILLIS ? 0 : (int) (ranMillis / 1_000);
+        replica.failed.set(shard.number);
+        replica.failedMillis = nowMillis;
+        replica.failedShard = shard.number;
+        replica.error = replica.errorOf(shard.number);
+        if (shard.hasTrouble() || !isOnTrialAwayFromHome(shard, replica)) {
+            shard.failures++;
+            shard.isRecovered = false;
+            shard.ranSeconds = ranSeconds;
+            shard.failedAt = replica;
+            shard.error = replica.error.isEmpty() ? shard.error : replica.error;
+            shard.waitFor(nowMillis, Backoffs.afterEnds(++shard.ends));
+        }
+        // The shards of one trial count as one fault.
+        if (replica.equals(shard.host) && (replica.asksForTrial() || replica.isInDoubt())
+                && replica.dueMillis <= nowMillis) {
+            replica.addFault(Fault.FAILS, Backoffs.CRASHES_MIN,
+                    Timing.millis(Timing.PROOF_NANOS) + 1_000L * ranSeconds, nowMillis);
+        }
+        round.setHost(shard, null);
+    }
+
+    private void running(ShardRow shard, ReplicaRow owner) {
+        if (owner.faults > 0 && round.hasRun(shard, owner.proofMillis)) {
+            excuse(owner, shard);
+        }
+        boolean isNews = shard.hasTrouble() || shard.host != null || owner.failed.get(shard.number);
+        if (isNews && round.works(shard)) {
+            succeeded(shard, owner);
+        }
+        if (shard.ends > 0 && round.hasRun(shard, Math.max(Backoffs.RESET_MILLIS, shard.proofMillis()))) {
+            shard.ends = 0;
+            shard.forgetFailures();
+        }
+    }
+
+    private void succeeded(ShardRow shard, ReplicaRow replica) {
+        ReplicaRow home = shard.home;
+        if (shard.hasTrouble() && isOnTrialAwayFromHome(shard, replica) && home != null
+                && home.failed.get(shard.number) && !home.isInDoubt() && home.followsPlan()) {
+            home.addFault(shard.crashes > 0 ? Fault.CRASHES : Fault.FAILS, Backoffs.CRASHES_MIN,
+                    shard.proofMillis(), nowMillis);
+            // The cause is not an outage that all share, so other shards need not wait for its end either.
+            plan.shards.stream().filter(other -> other.failures > 0 && !other.isCrashing())
+                    .forEach(other -> other.dueMillis = Math.min(other.dueMillis, nowMillis));
+        }
+        shard.crashes = 0;
+        shard.isRecovered = shard.failures > 0;
+        if (!replica.isInDoubt()) {
+            replica.failed.clear(shard.number);
+        }
+    }
+
+    /** The shard has worked at a replica for as long as the faults of that replica demand. */
+    private void excuse(ReplicaRow replica, ShardRow shard) {
+        if (!replica.isInDoubt() || Trials.canEndDoubt(round, shard, replica)) {
+            replica.forgetFaults();
+            replica.failed.clear(shard.number);
+        }
+    }
+
+    /** A shard stays where it was on trial when that replica gets a share, and the shard has no trouble. */
+    private void endTrial(ShardRow shard) {
+        ReplicaRow host = shard.host;
+        if (host == null || !round.isPreferred(host) || host.awaitsProbe() || shard.hasTrouble()
+                || host.isInDoubt()) {
+            return;
+        }
+        if (shard.home != null && shard.home.version != host.version && host.replaces > 0) {
+            shard.home.restsMillis = nowMillis + REST_MILLIS;
+        }
+        round.setHome(shard, host);
+        round.setHost(shard, null);
+    }
+
+    private void forgetFailures(ReplicaRow replica) {
+        if (!replica.isInDoubt() && !replica.awaitsProbe()) {
+            replica.failed.stream().mapToObj(plan.shards::get)
+                    .filter(shard -> shard.failures == 0 && shard.crashes == 0).toList()
+                    .forEach(shard -> replica.failed.clear(shard.number));
+        }
+        if (replica.failed.isEmpty()) {
+            replica.failedShard = 0;
+            replica.error = "";
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package dev.synod.group;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each shard a home.
+ *
+ * <ol>
+ *   <li>A replica keeps the shards that it runs. It keeps the others too, unless it has no room for them, or
+ *   a replica with a better rank has.
+ *   <li>A shard without a home stays with its owner, or goes to the replica that had it before an outage.
+ *   <li>The remaining shards go to the replicas with the best rank that have the fewest.
+ *   <li>Shards move between the replicas with the best rank until their shares are even. A replica that has
+ *   not settled counts, but gets none yet, so that no shard moves twice for it.
+ * </ol>
+ */
+final class Placement {
+    /** A replica, and the number of shards that it should get or, if that is negative, give away. */
+    private static final class Share {
+        final ReplicaRow replica;
+        int change;
+
+        Share(ReplicaRow replica) {
+            this.replica = replica;
+        }
+
+        int size() {
+            return replica.homes + change;
+        }
+
+        boolean hasRoom() {
+            return replica.room() > change;
+        }
+    }
+
+    private static final Comparator<Share> NEXT_TO_GET =
+            Comparator.<Share>comparingInt(share -> share.replica.rank()).thenComparingInt(Share::size);
+
+    private final Planning round;
+    private final List<ShardRow> shards;
+    private final List<Share> shares;
+    /** In the order in which they get the remainder. It differs between groups, so that small ones spread. */
+    private final List<Share> turns;
+
+    Placement(Planning round) {
+        this.round = round;
+        this.shards = round.plan.shards;
+        this.shares = round.takers.stream().map(Share::new).toList();
+        this.turns = new ArrayList<>(shares);
+        String name = round.group.name();
+        int first = name.substring(name.indexOf('/') + 1).hashCode();
+        Collections.rotate(turns, -Math.floorMod(first, Math.max(1, turns.size())));
+    }
+
+    void place() {
+        takeBack();
+        for (ShardRow shard : shards) {
+            if (shard.home == null && shard.host == null && shard.runsAt(shard.owner) && shard.owner != null
+                    && shard.owner.stays()) {
+                round.setHome(shard, shard.owner);
+            }
+        }
+        // A client can lose its session again while it returns, and its earlier record stays for a TTL.
+        round.takers.stream().sorted(Comparator.comparingLong(replica -> replica.joinRevision))
+                .forEach(this::givePreviousShards);
+        placeHomeless();
+        balance();
+    }
+
+    private void takeBack() {
+        int[] roomByRank = new int[ReplicaRow.NO_RANK];
+        round.takers.forEach(replica -> roomByRank[replica.rank()] += Math.max(0, replica.room()));
+        for (ShardRow shard : shards.reversed()) {
+            if (shard.host != null && shard.host.room() < 0 && !shard.runsAt(shard.host)) {
+                round.setHost(shard, null);
+            }
+            ReplicaRow home = shard.home;
+            if (home == null || !home.takesShards() || shard.runsAt(home)) {
+                continue;
+            }
+            int better = 0;
+            while (better < home.rank() && roomByRank[better] == 0) {
+                better++;
+            }
+            if (better < home.rank() && !shard.isReserved()) {
+                roomByRank[better]--;
+                round.setHome(shard, null);
+            } else if (home.room() < 0) {
+                round.setHome(shard, null);
+            }
+        }
+    }
+
+    private void givePreviousShards(ReplicaRow replica) {
+        if (replica.replica == null) {
+            return;
+        }
+        replica.replica.record().settings().previous().stream().mapToObj(shards::get)
+                .filter(shard -> shard.holder == null && shard.waiter == null && shard.failures == 0)
+                .forEach(shard -> {
+                    if (replica.room() > 0) {
+                        round.setHome(shard, replica);
+                    }
+                    // Its process has not died.
+                    shard.isWaiting &= shard.crashes == 0;
+                    shard.crashes = 0;
+                });
+    }
+
+    private void placeHomeless() {
+        // If the replicas cannot take all shards, none should wait while it could run another one.
+        Iterator<ShardRow> homeless = shards.stream().filter(shard -> shard.home == null)
+                .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> shard.isPaused || shard.isWaiting)
+                        .thenComparing(shard -> shard.holder != null))
+                .iterator();
+        List<ShardRow> chosen = new ArrayList<>();
+        while (homeless.hasNext()) {
+            ShardRow shard = homeless.next();
+            if (shard.host != null && !shard.hasTrouble() && !hasRoomAnywhere()) {
+                round.setHome(shard, shard.host);
+                continue;
+            }
+            Share next = nextToGet(turns);
+            if (next != null) {
+                next.change++;
+                chosen.add(shard);
+            }
+        }
+        chosen.sort(Comparator.comparingInt(shard -> shard.number));
+        Iterator<ShardRow> next = chosen.iterator();
+        for (Share share : shares) {
+            for (; share.change > 0; share.change--) {
+                ShardRow shard = next.next();
+                // The part of a replica that still waits for others is divided again when more have joined.
+                if (!share.replica.is(ReplicaState.STARTING)) {
+                    round.setHome(shard, share.replica);
+                }
+            }
+        }
+    }
+
+    private boolean hasRoomAnywhere() {
+        return shares.stream().anyMatch(Share::hasRoom);
+    }
+
+    private static @Nullable Share nextToGet(List<Share> among) {
+        Share next = null;
+        for (Share share : among) {
+            if (share.hasRoom() && (next == null || NEXT_TO_GET.compare(share, next) < 0)) {
+                next = share;
+            }
+        }
+        return next;
+    }
+
+    private void balance() {
+        List<Share> preferred = turns.stream().filter(share -> round.isPreferred(share.replica)).toList();
+        for (Share least = nextToGet(preferred); least != null; least = nextToGet(preferred)) {
+            Share most = Collections.max(preferred.reversed(), Comparator.comparingInt(Share::size));
+            if (most.size() - least.size() < 2) {
+                break;
+            }
+            most.change--;
+            least.change++;
+        }
+        List<Share> receivers = shares.stream().filter(share -> share.change > 0
+                && share.replica.is(ReplicaState.SETTLED) && round.hasPassed(share.replica.restsMillis))
+                .toList();
+        if (!receivers.isEmpty()) {
+            move(receivers);
+        }
+    }
+
+    /** Shards with trouble come last, because they would give the receiver no work. */
+    private void move(List<Share> receivers) {
+        for (Share donor : shares) {
+            if (donor.change >= 0) {
+                continue;
+            }
+            List<ShardRow> spare = new ArrayList<>(shards.reversed().stream()
+                    .filter(shard -> donor.replica.equals(shard.home) && shard.host == null).toList());
+            for (Share receiver : receivers) {
+                ReplicaRow to = receiver.replica;
+                spare.sort(Comparator
+                        .<ShardRow, Boolean>comparing(shard -> !shard.runsAt(to))
+                        .thenComparing(shard -> shard.hasTrouble() || to.failed.get(shard.number))
+                        .thenComparing(shard -> shard.runsAt(donor.replica)));
+                for (; donor.change < 0 && receiver.change > 0 && !spare.isEmpty(); receiver.change--) {
+                    round.setHome(spare.removeFirst(), to);
+                    donor.change++;
+                }
+            }
+        }
+    }
+}

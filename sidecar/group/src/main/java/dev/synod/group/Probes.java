@@ -1,0 +1,123 @@
+package dev.synod.group;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * Chooses the shards that must work in a pod before it passes {@code /healthz/work}.
+ *
+ * <ol>
+ *   <li>If the pod has shards, or shards are reserved for it, these are its share.
+ *   <li>Otherwise, while pods of another version are ready, it gets the share of one of these. The next pods
+ *   get other shards, and the last one also gets all that no pod of its version has tried. So Kubernetes
+ *   keeps an old pod until each shard has worked in the new version.
+ *   <li>Otherwise it gets an even share from those that have the most.
+ *   <li>A shard that also fails in the other pods is excused. If no pod is ready, any shard will do.
+ * </ol>
+ */
+final class Probes {
+    /** A StatefulSet replaces its highest ordinal first. For other workloads, the next pod is unknown. */
+    private static final Comparator<ReplicaRow> NEXT_TO_END = Comparator
+            .<ReplicaRow>comparingInt(row -> row.identity.length()).thenComparing(row -> row.identity)
+            .reversed();
+
+    private final Planning round;
+    private final List<ShardRow> shards;
+
+    Probes(Planning round) {
+        this.round = round;
+        this.shards = round.plan.shards;
+    }
+
+    void choose() {
+        round.plan.replicas.forEach(row -> row.probed = null);
+        List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
+                .toList();
+        for (ReplicaRow pod : round.takers) {
+            if (pod.awaitsProbe() && !pod.is(ReplicaState.STARTING)) {
+                pod.probed = ready.isEmpty() || !ready.stream().allMatch(ReplicaRow::followsPlan)
+                        ? new BitSet() // a replica of release 0.10.0 gives only one shard for a trial
+                        : probedAt(pod, ready);
+            }
+        }
+    }
+
+    private BitSet probedAt(ReplicaRow pod, List<ReplicaRow> ready) {
+        List<ReplicaRow> old = ready.stream().filter(row -> row.version != pod.version).toList();
+        List<ReplicaRow> alike = round.takers.stream().filter(row -> row.version == pod.version).toList();
+        var tried = new BitSet();
+        alike.forEach(row -> row.share.stream()
+                .filter(shard -> row.awaitsProbe() || !row.failed.get(shard)).forEach(tried::set));
+        if (pod.share.isEmpty()) {
+            pod.replaces = old.isEmpty()
+                    ? 0
+                    : Math.max(old.size(), alike.stream().mapToInt(row -> row.replaces).max().orElse(0));
+            chooseShare(pod, old, tried).forEach(shard -> pod.share.set(shard.number));
+            tried.or(pod.share);
+        }
+        boolean isLast = !old.isEmpty() && alike.size() >= pod.replaces
+                && alike.stream().noneMatch(row -> row.awaitsProbe() && row.joinRevision > pod.joinRevision);
+        var probed = new BitSet();
+        shards.stream().filter(shard -> pod.share.get(shard.number) || isLast && !tried.get(shard.number)
+                && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version
+                        && !shard.isReserved()))
+                .filter(shard -> !isExcused(shard, pod, !old.isEmpty())).limit(pod.capacity())
+                .forEach(shard -> probed.set(shard.number));
+        return probed;
+    }
+
+    private List<ShardRow> chooseShare(ReplicaRow pod, List<ReplicaRow> old, BitSet tried) {
+        List<ShardRow> healthy = shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused)
+                .toList();
+        List<ShardRow> own = healthy.stream().filter(shard -> shard.goesTo(pod)).toList();
+        if (own.stream().anyMatch(shard -> pod.equals(shard.home))) {
+            return own;
+        }
+        List<ShardRow> untried = healthy.stream().filter(shard -> !tried.get(shard.number)).toList();
+        List<ShardRow> ofOld = shareOfOld(pod, old, untried);
+        return ofOld.isEmpty() ? evenShare(pod, healthy) : ofOld;
+    }
+
+    private List<ShardRow> shareOfOld(ReplicaRow pod, List<ReplicaRow> old, List<ShardRow> untried) {
+        int least = Math.max(1, shards.size() / Math.max(1, pod.replaces));
+        List<ShardRow> share = new ArrayList<>();
+        old.stream().sorted(NEXT_TO_END)
+                .map(row -> untried.stream().filter(shard -> row.equals(shard.home)).toList())
+                .sorted(Comparator.comparingInt(ofOne -> -Math.min(ofOne.size(), least)))
+                .forEach(ofOne -> ofOne.stream()
+                        .limit(share.isEmpty() ? least + 1 : Math.max(0, least - share.size()))
+                        .forEach(share::add));
+        return share.stream().limit(pod.capacity()).toList();
+    }
+
+    private List<ShardRow> evenShare(ReplicaRow pod, List<ShardRow> healthy) {
+        var taken = new BitSet();
+        round.takers.stream().filter(ReplicaRow::awaitsProbe).forEach(row -> taken.or(row.share));
+        List<ShardRow> spare = healthy.reversed().stream()
+                .filter(shard -> shard.host == null && !shard.isReserved() && !taken.get(shard.number))
+                .toList();
+        // The first shard of a replica with five gets the weight five, its second the weight four.
+        int[] weights = new int[shards.size()];
+        for (ReplicaRow row : round.takers) {
+            int[] left = {(int) spare.stream().filter(shard -> row.equals(shard.home)).count()};
+            spare.stream().filter(shard -> row.equals(shard.home))
+                    .forEach(shard -> weights[shard.number] = left[0]--);
+        }
+        long pods = round.takers.stream().filter(row -> row.isReady() || row.awaitsProbe()).count();
+        return spare.stream().filter(shard -> shard.home != null)
+                .sorted(Comparator.comparingInt(shard -> -weights[shard.number]))
+                .limit(Math.min(shards.size() / pods, pod.capacity())).toList();
+    }
+
+    private boolean isExcused(ShardRow shard, ReplicaRow pod, boolean hasOld) {
+        if (shard.isPaused || !shard.hasTrouble()) {
+            return shard.isPaused;
+        }
+        boolean hasNoOtherPlace = (shard.home == null || shard.home.equals(pod)) && shard.host == null
+                && round.takers.stream().noneMatch(row -> row.isReady() && row.room() > 0);
+        return hasNoOtherPlace || round.failuresOf(shard).stream()
+                .anyMatch(row -> hasOld ? row.version != pod.version : !row.equals(pod));
+    }
+}

@@ -1,0 +1,216 @@
+package dev.synod.group;
+
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins trials. In a trial, a shard runs at another replica, and still counts for its home. So a trial moves
+ * no other shard, and one that fails changes nothing. It answers one of two questions:
+ *
+ * <ol>
+ *   <li>Does a replica work that is in doubt, or whose pod may become ready by working? It gets one healthy
+ *   shard. If that works and its pod waits for the probe, it gets the other shards that the probe needs.
+ *   <li>Does a shard that keeps failing work elsewhere? It goes to a replica whose own work does not fail,
+ *   which takes one such shard at a time. In an outage that all share, there is none. A shard that crashes
+ *   goes only to a version that it has not crashed.
+ * </ol>
+ */
+final class Trials {
+    private static final int FAILURES_MIN = 3;
+    /** A replica keeps the shard of its own trial for this time, even if another one needs it too. */
+    private static final long TURN_MILLIS = 60_000;
+
+    /** What the shards of one replica show of it. */
+    private static final class Work {
+        /** Since when its oldest working shard runs. */
+        long sinceMillis = Long.MAX_VALUE;
+        /** Whether it has a shard with trouble on trial. */
+        boolean hasGuest;
+        int healthyHomes;
+    }
+
+    private final Planning round;
+    private final List<ShardRow> shards;
+    private final TreeMap<String, Work> work = new TreeMap<>();
+
+    Trials(Planning round) {
+        this.round = round;
+        this.shards = round.plan.shards;
+    }
+
+    /** Whether it would end the doubt about this replica if the shard worked there. */
+    static boolean canEndDoubt(Planning round, ShardRow shard, ReplicaRow replica) {
+        return replica.failed.get(shard.number)
+                || (!replica.equals(shard.owner) || shard.sinceMillis >= replica.faultMillis)
+                        && round.evidenceAgainst(replica).isEmpty();
+    }
+
+    void begin() {
+        List<ReplicaRow> hosts = round.takers.stream()
+                .filter(row -> row.followsPlan() && !row.is(ReplicaState.STARTING) && row.capacity() > 0)
+                .toList();
+        List<ReplicaRow> onTrial = hosts.stream().filter(Trials::needsTrial).toList();
+        List<ShardRow> failing = shards.stream().filter(Trials::keepsFailing).toList();
+        if (onTrial.isEmpty() && failing.isEmpty()) {
+            return;
+        }
+        shards.forEach(this::survey);
+        onTrial.stream().sorted(Comparator.comparingLong(row -> row.joinRevision)).forEach(this::tryReplica);
+        failing.stream().filter(shard -> shard.host == null).forEach(shard -> tryShard(shard, hosts));
+    }
+
+    private void survey(ShardRow shard) {
+        if (shard.owner != null && round.works(shard)) {
+            Work ofOwner = workOf(shard.owner);
+            ofOwner.sinceMillis = Math.min(ofOwner.sinceMillis, shard.sinceMillis);
+        }
+        if (shard.host != null && shard.hasTrouble()) {
+            workOf(shard.host).hasGuest = true;
+        } else if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
+            workOf(shard.home).healthyHomes++;
+        }
+    }
+
+    private Work workOf(ReplicaRow replica) {
+        return work.computeIfAbsent(replica.id, _ -> new Work());
+    }
+
+    // ---- replicas -----------------------------------------------------------------------------------------
+
+    private static boolean needsTrial(ReplicaRow replica) {
+        return replica.asksForTrial() || replica.isInDoubt() && replica.isReady();
+    }
+
+    private void tryReplica(ReplicaRow replica) {
+        List<ShardRow> own = shards.stream().filter(shard -> replica.equals(shard.host)
+                || shard.goesTo(replica) && !shard.isReserved() && !shard.isPaused
+                        && (!shard.hasTrouble() || shard.runsAt(replica) && shard.failures == 0))
+                .toList();
+        BitSet probed = replica.probed;
+        if (replica.isInDoubt()) {
+            if (own.stream().noneMatch(shard -> canEndDoubt(round, shard, replica))
+                    && round.hasPassed(replica.dueMillis)) {
+                List<ShardRow> evidence = round.evidenceAgainst(replica);
+                lendOne(replica, evidence.isEmpty() ? shards : evidence);
+            }
+        } else if (own.isEmpty()) {
+            if (!replica.report().hasLostReadiness() || hasSpareShard()) {
+                lendOne(replica, shards);
+            }
+        } else if (probed != null && own.stream().anyMatch(shard -> hasWorkedAt(shard, replica))) {
+            probed.stream().mapToObj(shards::get).filter(shard -> isAvailable(shard, replica))
+                    .filter(shard -> !shard.hasTrouble() || replica.equals(shard.home))
+                    .forEach(shard -> lend(shard, replica));
+        }
+    }
+
+    private boolean hasWorkedAt(ShardRow shard, ReplicaRow replica) {
+        boolean hasReturned = shard.isWaiting && !shard.hasTrouble();
+        return hasReturned || replica.equals(shard.owner) && round.works(shard);
+    }
+
+    /** Otherwise pods that are ready only while they work would take the shards from each other forever. */
+    private boolean hasSpareShard() {
+        return shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused).count()
+                > round.takers.stream().filter(ReplicaRow::isReady).count();
+    }
+
+    private void lendOne(ReplicaRow replica, List<ShardRow> among) {
+        BitSet probed = replica.probed == null ? new BitSet() : replica.probed;
+        // If no shard is healthy, a pod can still become ready by showing that one works for it.
+        Predicate<ShardRow> isFair = shard -> !shard.hasTrouble() || replica.asksForTrial()
+                && !shard.runsAt(shard.owner) && (replica.homes == 0 || replica.equals(shard.home))
+                && (!shard.isCrashing() || round.isNewVersionFor(shard, replica));
+        among.reversed().stream().filter(shard -> isAvailable(shard, replica) && isFair.test(shard))
+                .max(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.hasTrouble())
+                        .thenComparing(shard -> replica.equals(shard.home))
+                        .thenComparing(shard -> probed.get(shard.number))
+                        .thenComparing(shard -> !shard.isReserved())
+                        .thenComparing(shard -> shard.home == null && shard.host == null)
+                        .thenComparingInt(shard -> shard.host != null || shard.home == null
+                                ? 0
+                                : workOf(shard.home).healthyHomes)
+                        // A lender that loses its readiness stops a rollout, unless it is one of the old pods.
+                        .thenComparingLong(shard -> shard.home == null ? 0 : -shard.home.joinRevision))
+                .ifPresent(shard -> lend(shard, replica));
+    }
+
+    /** Replicas on trial take turns. */
+    private boolean isAvailable(ShardRow shard, ReplicaRow replica) {
+        ReplicaRow target = shard.target();
+        if (shard.isPaused || target == null || shard.host == null && shard.isReserved()) {
+            return !shard.isPaused;
+        }
+        if (target.equals(replica)) {
+            return false;
+        }
+        long turnMillis = TURN_MILLIS + 1_000L * target.report().probeSeconds();
+        return !needsTrial(target) || shard.host == null && (shard.isWaiting || target.homes > 1)
+                || round.hasRun(shard, turnMillis);
+    }
+
+    /** A replica at its limit first gives up a shard that does not work. */
+    private void lend(ShardRow shard, ReplicaRow replica) {
+        boolean isOwn = replica.equals(shard.home);
+        if (!isOwn && replica.room() <= 0) {
+            shards.stream().filter(own -> replica.equals(own.home) && own.hasTrouble() && !own.runsAt(replica))
+                    .findFirst().ifPresent(own -> round.setHome(own, null));
+        }
+        if (isOwn || replica.room() > 0) {
+            if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
+                workOf(shard.home).healthyHomes--;
+            }
+            round.setHost(shard, replica);
+        }
+    }
+
+    // ---- shards -------------------------------------------------------------------------------------------
+
+    /** Work that fails only after a timeout has no time for a third attempt. */
+    private static boolean keepsFailing(ShardRow shard) {
+        boolean isSlow = 1_000L * shard.ranSeconds >= Timing.millis(Timing.PROOF_NANOS);
+        return shard.isWaiting && !shard.isPaused && shard.home != null && shard.home.takesShards()
+                && (shard.isCrashing() || shard.failures >= (isSlow ? FAILURES_MIN - 1 : FAILURES_MIN)
+                        && shard.home.failed.get(shard.number));
+    }
+
+    private void tryShard(ShardRow shard, List<ReplicaRow> hosts) {
+        ReplicaRow host = bestHost(shard, hosts);
+        if (host != null) {
+            round.setHost(shard, host);
+            workOf(host).hasGuest = true;
+        }
+    }
+
+    private @Nullable ReplicaRow bestHost(ShardRow shard, List<ReplicaRow> hosts) {
+        ReplicaRow home = shard.home;
+        if (home == null || shard.isCrashing() && round.isNewVersionFor(shard, home)) {
+            return null;
+        }
+        // When it has failed everywhere, every second attempt is at its home.
+        boolean mayRepeat = home.equals(shard.failedAt) && shard.dueMillis <= round.nowMillis;
+        return hosts.stream().filter(row -> !row.equals(home) && row.room() > 0 && !workOf(row).hasGuest)
+                .filter(row -> shard.isCrashing()
+                        ? round.isPreferred(row) && round.isNewVersionFor(shard, row)
+                        : (mayRepeat || !row.failed.get(shard.number)) && wasWellDuring(shard, row))
+                .min(Comparator.<ReplicaRow, Boolean>comparing(row -> row.failed.get(shard.number))
+                        .thenComparingInt(ReplicaRow::rank).thenComparingLong(row -> row.failedMillis)
+                        .thenComparingInt(row -> row.homes))
+                .orElse(null);
+    }
+
+    /**
+     * Whether the replica had no reason to fail too during the last attempt of the shard. An outage may have
+     * ended since, and the shard then works at its home.
+     */
+    private boolean wasWellDuring(ShardRow shard, ReplicaRow replica) {
+        long startMillis = shard.endedMillis - 1_000L * (shard.ranSeconds + 1);
+        boolean isInCrashLoop = replica.isInDoubt() && replica.fault == ReplicaRow.Fault.CRASHES;
+        return !isInCrashLoop && (workOf(replica).sinceMillis < startMillis
+                || replica.failedMillis < startMillis - Backoffs.SHORT_MILLIS_MAX - shard.proofMillis());
+    }
+}
