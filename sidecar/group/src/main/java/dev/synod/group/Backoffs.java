@@ -23,4 +23,9 @@ final class Backoffs {
     static long afterCrashes(int crashes) {
         return Math.min(FIRST_MILLIS << 2 * Math.clamp(crashes - CRASHES_MIN, 0, 10), LONG_MILLIS_MAX);
     }
+
+    /** The least wait after a trial that has kept a healthy shard from working for this time. */
+    static long afterTrialOf(int seconds) {
+        return Math.min(15_000L * seconds, LONG_MILLIS_MAX);
+    }
 }

@@ -120,6 +120,12 @@ final class Outcomes {
         replica.failedMillis = nowMillis;
         replica.failedShard = shard.number;
         replica.error = replica.errorOf(shard.number);
+        // The shards of one trial count as one fault.
+        if (replica.equals(shard.host) && !shard.hasTrouble() && replica.dueMillis <= nowMillis) {
+            replica.addFault(Fault.FAILS, Backoffs.CRASHES_MIN,
+                    Timing.millis(Timing.PROOF_NANOS) + 1_000L * ranSeconds, nowMillis);
+            replica.dueMillis = Math.max(replica.dueMillis, nowMillis + Backoffs.afterTrialOf(ranSeconds));
+        }
         if (shard.hasTrouble() || !isOnTrialAwayFromHome(shard, replica)) {
             shard.failures++;
             shard.isRecovered = false;
@@ -127,12 +133,6 @@ final class Outcomes {
             shard.failedAt = replica;
             shard.error = replica.error.isEmpty() ? shard.error : replica.error;
             shard.waitFor(nowMillis, Backoffs.afterEnds(++shard.ends));
-        }
-        // The shards of one trial count as one fault.
-        if (replica.equals(shard.host) && (replica.asksForTrial() || replica.isInDoubt())
-                && replica.dueMillis <= nowMillis) {
-            replica.addFault(Fault.FAILS, Backoffs.CRASHES_MIN,
-                    Timing.millis(Timing.PROOF_NANOS) + 1_000L * ranSeconds, nowMillis);
         }
         round.setHost(shard, null);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Chooses the shards that must work in a pod before it passes {@code /healthz/work}.
@@ -35,49 +36,67 @@ final class Probes {
         round.plan.replicas.forEach(row -> row.probed = null);
         List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
                 .toList();
-        for (ReplicaRow pod : round.takers) {
-            if (pod.awaitsProbe() && !pod.is(ReplicaState.STARTING)) {
-                pod.probed = ready.isEmpty() || !ready.stream().allMatch(ReplicaRow::followsPlan)
-                        ? new BitSet() // a replica of release 0.10.0 gives only one shard for a trial
-                        : probedAt(pod, ready);
-            }
+        List<ReplicaRow> pods =
+                round.takers.stream().filter(row -> row.awaitsProbe() && !row.is(ReplicaState.STARTING)).toList();
+        // A replica of release 0.10.0 gives only one shard for a trial.
+        if (ready.isEmpty() || !ready.stream().allMatch(ReplicaRow::followsPlan)) {
+            pods.forEach(pod -> pod.probed = new BitSet());
+            return;
         }
+        pods.forEach(pod -> chooseShare(pod, oldFor(pod, ready)));
+        pods.forEach(pod -> pod.probed = probedAt(pod, oldFor(pod, ready)));
     }
 
-    private BitSet probedAt(ReplicaRow pod, List<ReplicaRow> ready) {
-        List<ReplicaRow> old = ready.stream().filter(row -> row.version != pod.version).toList();
-        List<ReplicaRow> alike = round.takers.stream().filter(row -> row.version == pod.version).toList();
+    private static List<ReplicaRow> oldFor(ReplicaRow pod, List<ReplicaRow> ready) {
+        return ready.stream().filter(row -> row.version != pod.version).toList();
+    }
+
+    /** The pods of the same version that have passed the probe, or wait for it. */
+    private List<ReplicaRow> alike(ReplicaRow pod) {
+        return round.takers.stream().filter(row -> row.version == pod.version
+                && (row.isReady() || row.awaitsProbe() || !row.share.isEmpty())).toList();
+    }
+
+    private static BitSet triedBy(List<ReplicaRow> pods) {
         var tried = new BitSet();
-        alike.forEach(row -> row.share.stream()
-                .filter(shard -> row.awaitsProbe() || !row.failed.get(shard)).forEach(tried::set));
-        if (pod.share.isEmpty()) {
+        pods.forEach(row -> row.share.stream().filter(shard -> row.awaitsProbe() || !row.failed.get(shard))
+                .forEach(tried::set));
+        return tried;
+    }
+
+    private void chooseShare(ReplicaRow pod, List<ReplicaRow> old) {
+        if (pod.homes > 0) {
+            pod.replaces = 0;
+            pod.share.and(pod.failed);
+            shards.stream().filter(shard -> shard.goesTo(pod)).forEach(shard -> pod.share.set(shard.number));
+        } else if (pod.share.isEmpty()) {
+            List<ReplicaRow> alike = alike(pod);
+            BitSet tried = triedBy(alike);
             pod.replaces = old.isEmpty()
                     ? 0
                     : Math.max(old.size(), alike.stream().mapToInt(row -> row.replaces).max().orElse(0));
-            chooseShare(pod, old, tried).forEach(shard -> pod.share.set(shard.number));
-            tried.or(pod.share);
+            List<ShardRow> healthy =
+                    shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused).toList();
+            List<ShardRow> ofOld =
+                    shareOfOld(pod, old, healthy.stream().filter(shard -> !tried.get(shard.number)).toList());
+            (ofOld.isEmpty() ? evenShare(pod, healthy) : ofOld).forEach(shard -> pod.share.set(shard.number));
         }
-        boolean isLast = !old.isEmpty() && alike.size() >= pod.replaces
-                && alike.stream().noneMatch(row -> row.awaitsProbe() && row.joinRevision > pod.joinRevision);
-        var probed = new BitSet();
-        shards.stream().filter(shard -> pod.share.get(shard.number) || isLast && !tried.get(shard.number)
-                && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version
-                        && !shard.isReserved()))
-                .filter(shard -> !isExcused(shard, pod, !old.isEmpty())).limit(pod.capacity())
-                .forEach(shard -> probed.set(shard.number));
-        return probed;
     }
 
-    private List<ShardRow> chooseShare(ReplicaRow pod, List<ReplicaRow> old, BitSet tried) {
-        List<ShardRow> healthy = shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused)
-                .toList();
-        List<ShardRow> own = healthy.stream().filter(shard -> shard.goesTo(pod)).toList();
-        if (own.stream().anyMatch(shard -> pod.equals(shard.home))) {
-            return own;
-        }
-        List<ShardRow> untried = healthy.stream().filter(shard -> !tried.get(shard.number)).toList();
-        List<ShardRow> ofOld = shareOfOld(pod, old, untried);
-        return ofOld.isEmpty() ? evenShare(pod, healthy) : ofOld;
+    private BitSet probedAt(ReplicaRow pod, List<ReplicaRow> old) {
+        List<ReplicaRow> alike = alike(pod);
+        BitSet tried = triedBy(alike);
+        boolean isLast = !old.isEmpty() && pod.replaces > 0 && alike.size() >= pod.replaces
+                && alike.stream().noneMatch(row -> row.awaitsProbe() && row.joinRevision > pod.joinRevision);
+        Predicate<ShardRow> isUntried = shard -> !tried.get(shard.number) && !shard.isReserved()
+                && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version);
+        var probed = new BitSet();
+        shards.stream().filter(shard -> pod.share.get(shard.number) || isLast && isUntried.test(shard))
+                .filter(shard -> !isExcused(shard, pod, !old.isEmpty()))
+                .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.goesTo(pod))
+                        .thenComparing(shard -> !pod.share.get(shard.number)))
+                .limit(pod.capacity()).forEach(shard -> probed.set(shard.number));
+        return probed;
     }
 
     private List<ShardRow> shareOfOld(ReplicaRow pod, List<ReplicaRow> old, List<ShardRow> untried) {

@@ -86,9 +86,13 @@ final class Trials {
     }
 
     private void tryReplica(ReplicaRow replica) {
-        List<ShardRow> own = shards.stream().filter(shard -> replica.equals(shard.host)
-                || shard.goesTo(replica) && !shard.isReserved() && !shard.isPaused
-                        && (!shard.hasTrouble() || shard.runsAt(replica) && shard.failures == 0))
+        if (!replica.isReady() && replica.report().hasLostReadiness() && !hasSpareShard()) {
+            return;
+        }
+        List<ShardRow> own = shards.stream()
+                .filter(shard -> shard.goesTo(replica) && (shard.host != null || !shard.isReserved()))
+                .filter(shard -> !shard.isPaused && (!shard.hasTrouble()
+                        || shard.runsAt(replica) && (shard.host != null || shard.failures == 0)))
                 .toList();
         BitSet probed = replica.probed;
         if (replica.isInDoubt()) {
@@ -98,9 +102,7 @@ final class Trials {
                 lendOne(replica, evidence.isEmpty() ? shards : evidence);
             }
         } else if (own.isEmpty()) {
-            if (!replica.report().hasLostReadiness() || hasSpareShard()) {
-                lendOne(replica, shards);
-            }
+            lendOne(replica, shards);
         } else if (probed != null && own.stream().anyMatch(shard -> hasWorkedAt(shard, replica))) {
             probed.stream().mapToObj(shards::get).filter(shard -> isAvailable(shard, replica))
                     .filter(shard -> !shard.hasTrouble() || replica.equals(shard.home))
@@ -123,7 +125,7 @@ final class Trials {
         BitSet probed = replica.probed == null ? new BitSet() : replica.probed;
         // If no shard is healthy, a pod can still become ready by showing that one works for it.
         Predicate<ShardRow> isFair = shard -> !shard.hasTrouble() || replica.asksForTrial()
-                && !shard.runsAt(shard.owner) && (replica.homes == 0 || replica.equals(shard.home))
+                && !workOf(replica).hasGuest && !shard.runsAt(shard.owner) && (replica.homes == 0 || replica.equals(shard.home))
                 && (!shard.isCrashing() || round.isNewVersionFor(shard, replica));
         among.reversed().stream().filter(shard -> isAvailable(shard, replica) && isFair.test(shard))
                 .max(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.hasTrouble())
@@ -164,6 +166,7 @@ final class Trials {
             if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
                 workOf(shard.home).healthyHomes--;
             }
+            workOf(replica).hasGuest |= shard.hasTrouble();
             round.setHost(shard, replica);
         }
     }

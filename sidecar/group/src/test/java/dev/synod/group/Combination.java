@@ -1,6 +1,7 @@
 package dev.synod.group;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
@@ -15,8 +16,11 @@ record Combination(Event event, Work work, int replicas, int shards, Rollout rol
     static final int RETURN_SECONDS = 120;
     static final int FINISH_SECONDS = 15;
     static final int SETTLE_SECONDS = 30;
+    static final int SLOW_SECONDS = 20;
 
     private static final int[] SHARDS = {1, 2, 4, 6, 24};
+    private static final int[] SIZES = {Event.values().length, Work.values().length, 5, SHARDS.length,
+        Rollout.values().length, Probe.values().length, 2, 2, 2, 2, 2};
 
     enum Event {
         START,
@@ -29,7 +33,13 @@ record Combination(Event event, Work work, int replicas, int shards, Rollout rol
         /** One pod loses the label of its workload. */
         ISOLATION,
         /** The workload is deleted, and its pods stay. */
-        ORPHANS
+        ORPHANS,
+        /** After that, the workload is created again with the next version. */
+        REPLACEMENT,
+        /** After that, the workload is created again, and adopts its pods. */
+        ADOPTION,
+        /** One pod is isolated, and the workload is then scaled to zero. */
+        SHUTDOWN
     }
 
     /** Work that fails ends its block, and work that crashes ends its process. */
@@ -41,6 +51,13 @@ record Combination(Event event, Work work, int replicas, int shards, Rollout rol
         REPLICA_CRASHES,
         VERSION_FAILS,
         VERSION_CRASHES,
+        /** The new version fails at one shard. */
+        VERSION_FAILS_ONE,
+        /** The new version fails at three shards of four. */
+        VERSION_FAILS_MOST,
+        /** As the ones above, but 20 s after the start. */
+        SHARD_FAILS_SLOWLY,
+        REPLICA_FAILS_SLOWLY,
         OUTAGE;
 
         boolean crashes() {
@@ -48,15 +65,23 @@ record Combination(Event event, Work work, int replicas, int shards, Rollout rol
         }
 
         boolean hasBadShard() {
-            return this == SHARD_FAILS || this == SHARD_CRASHES;
+            return this == SHARD_FAILS || this == SHARD_CRASHES || this == SHARD_FAILS_SLOWLY;
         }
 
         boolean hasBadReplica() {
-            return this == REPLICA_FAILS || this == REPLICA_CRASHES;
+            return this == REPLICA_FAILS || this == REPLICA_CRASHES || this == REPLICA_FAILS_SLOWLY;
         }
 
         boolean hasBadVersion() {
-            return this == VERSION_FAILS || this == VERSION_CRASHES;
+            return this == VERSION_FAILS || this == VERSION_CRASHES || hasPartlyBadVersion();
+        }
+
+        boolean hasPartlyBadVersion() {
+            return this == VERSION_FAILS_ONE || this == VERSION_FAILS_MOST;
+        }
+
+        boolean isSlow() {
+            return this == SHARD_FAILS_SLOWLY || this == REPLICA_FAILS_SLOWLY;
         }
     }
 
@@ -87,14 +112,20 @@ record Combination(Event event, Work work, int replicas, int shards, Rollout rol
 
     /** Combinations in which any {@code strength} dimensions have all their values together. */
     static List<Combination> covering(int strength, long seed) {
-        int[] sizes = {Event.values().length, Work.values().length, 5, SHARDS.length, Rollout.values().length,
-            Probe.values().length, 2, 2, 2, 2, 2};
-        return CoveringArray.rows(sizes, strength, seed).stream().map(row -> {
-            Set<Option> options = EnumSet.allOf(Option.class);
-            options.removeIf(option -> row[6 + option.ordinal()] == 0);
-            return new Combination(Event.values()[row[0]], Work.values()[row[1]], row[2] + 1, SHARDS[row[3]],
-                    Rollout.values()[row[4]], Probe.values()[row[5]], options);
-        }).toList();
+        return CoveringArray.rows(SIZES, strength, seed).stream().map(Combination::of).toList();
+    }
+
+    static List<Combination> random(int count, long seed) {
+        var random = new SeededRandom(seed);
+        return Stream.generate(() -> of(Arrays.stream(SIZES).map(random::below).toArray())).limit(count)
+                .toList();
+    }
+
+    private static Combination of(int[] row) {
+        Set<Option> options = EnumSet.allOf(Option.class);
+        options.removeIf(option -> row[6 + option.ordinal()] == 0);
+        return new Combination(Event.values()[row[0]], Work.values()[row[1]], row[2] + 1, SHARDS[row[3]],
+                Rollout.values()[row[4]], Probe.values()[row[5]], options);
     }
 
     /** Reads the result of {@link #toString}. */

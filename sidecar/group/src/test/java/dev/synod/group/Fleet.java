@@ -38,10 +38,11 @@ import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Replicas of one group around a real state machine, in virtual time. A message takes 1 to 5 ms. */
+/** One group with its planner around a real state machine, in virtual time. A message takes 1 to 5 ms. */
 final class Fleet {
     static final String GROUP = "default/orders";
     private static final long MILLISECOND_NANOS = 1_000_000;
+    private static final long PLANNING_NANOS = 5 * MILLISECOND_NANOS;
     private static final String OWNER = "replica";
     private static final CallError NO_WATCH =
             new CallError("RESOURCE_EXHAUSTED", "CONNECTION_LIMIT", "", false, null);
@@ -59,6 +60,9 @@ final class Fleet {
     /** The times and the readiness of the replicas that join next. */
     ReplicaTimes times = ReplicaTimes.DEFAULT;
     boolean isReady = true;
+    String version = "";
+    /** The time of day of the planner at the beginning. */
+    long originMillis = 1_800_000_000_000L;
     /** Runs when a block has started. */
     ObjIntConsumer<Pod> onStart = (pod, shard) -> {};
 
@@ -68,8 +72,11 @@ final class Fleet {
             new PriorityQueue<>(Comparator.comparingLong(Task::atNanos).thenComparingLong(Task::number));
     private long nowNanos;
     private long taskCount;
-    private GroupView view = GroupReader.read(state, GROUP);
+    private GroupStatus status = GroupReader.read(state, GROUP).status();
+    private GroupView view = status.view();
     private long viewIndex;
+    private boolean isPlanning;
+    private Runnable cancelDeadline = () -> {};
 
     record Start(String pod, int shard, double atSeconds) {}
 
@@ -82,6 +89,7 @@ final class Fleet {
     Pod join(String identity, GroupSettings settings) {
         var standing = new PodStanding(this::nowNanos);
         standing.observe(false, isReady);
+        standing.observeVersion(version);
         return join(identity, settings, standing);
     }
 
@@ -112,12 +120,57 @@ final class Fleet {
         after((long) (seconds * 1e9), action);
     }
 
+    long nowMillis() {
+        return originMillis + nowNanos / MILLISECOND_NANOS;
+    }
+
     GroupView view() {
         if (viewIndex != state.appliedIndex()) {
             viewIndex = state.appliedIndex();
-            view = GroupReader.read(state, GROUP);
+            status = GroupReader.read(state, GROUP).status();
+            view = status.view();
         }
         return view;
+    }
+
+    GroupStatus status() {
+        view();
+        return status;
+    }
+
+    GroupStatus.OfReplica statusOf(Pod pod) {
+        return status().of(Objects.requireNonNull(view().replica(pod.id)));
+    }
+
+    /** @param shard null for all */
+    GroupControl.Result control(GroupControl.Action action, @Nullable Integer shard) {
+        GroupControl.Result result = GroupControl.apply(GroupReader.read(state, GROUP), action, shard);
+        if (result instanceof GroupControl.Result.Change change && change.write() != null) {
+            apply(change.write());
+        }
+        return result;
+    }
+
+    private void planSoon() {
+        if (!isPlanning) {
+            isPlanning = true;
+            after(PLANNING_NANOS, this::plan);
+        }
+    }
+
+    private void plan() {
+        Planner.Round round = Planner.plan(state, GROUP, nowMillis());
+        Command write = round.write();
+        cancelDeadline.run();
+        isPlanning = write != null;
+        if (write != null) {
+            soon(() -> {
+                apply(write);
+                after(PLANNING_NANOS, this::plan);
+            });
+        } else if (round.againMillis() != Long.MAX_VALUE) {
+            cancelDeadline = after((round.againMillis() - nowMillis()) * MILLISECOND_NANOS, this::planSoon);
+        }
     }
 
     void pass(double seconds) {
@@ -149,7 +202,7 @@ final class Fleet {
     }
 
     ShardState stateOf(int shard) {
-        return new Plan(view()).state(shard);
+        return status().state(shard);
     }
 
     Reply apply(Command command) {
@@ -159,6 +212,9 @@ final class Fleet {
             if (!applied.events().isEmpty()) {
                 pod.showSoon();
             }
+        }
+        if (!applied.events().isEmpty()) {
+            planSoon();
         }
         return applied.reply();
     }

@@ -26,6 +26,8 @@ final class KubePod {
     boolean isReady;
     boolean isDeleted;
     boolean isInWorkload = true;
+    /** Whether it has handed its work to a ready pod of the workload that it has left. */
+    boolean hasGivenWorkUp;
     boolean isFrozen;
     /** The longest time for which one of its blocks has run. */
     double longestWork;
@@ -48,6 +50,7 @@ final class KubePod {
         this.name = name;
         this.version = version;
         this.standing = new PodStanding(fleet::nowNanos);
+        standing.observeVersion("v" + version);
         this.blockStarts = new double[combination.shards()];
         this.startsAt = startsAfter;
         report();

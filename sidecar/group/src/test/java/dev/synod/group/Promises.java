@@ -11,7 +11,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -35,7 +34,6 @@ final class Promises {
         TOO_FEW_SHARDS("more pods than working shards"),
         WAITS_FOR_BROKEN_POD("Kubernetes waits for a broken pod"),
         RESTARTS("a shard keeps crashing its process"),
-        NOBODY_REMEMBERS("no other replica stays"),
         LOAN("a shard has moved because it failed"),
         TRIAL("a pod needs a trial");
 
@@ -72,8 +70,6 @@ final class Promises {
     private int calmMoves;
     private int calmStartsOfBadShard;
     private boolean hadEvent;
-    /** The live processes of the previous second. A newer one may not have seen its group yet. */
-    private List<Fleet.Pod> earlierProcesses = List.of();
 
     /** A process that has been ready, and its good shards when it last stayed. */
     private record Presence(KubePod pod, Fleet.Pod process, Set<Integer> shards) {}
@@ -82,11 +78,8 @@ final class Promises {
         final Presence of;
         final int since;
         int secondsBack;
-        /** The processes that have seen it go, and are still there. */
-        final List<Fleet.Pod> witnesses;
 
-        Absence(Presence of, int since, List<Fleet.Pod> witnesses) {
-            this.witnesses = new ArrayList<>(witnesses);
+        Absence(Presence of, int since) {
             this.of = of;
             this.since = since;
         }
@@ -136,7 +129,7 @@ final class Promises {
 
     private boolean isLive(KubePod pod) {
         return pod.process != null && !pod.isFrozen && !pod.process.claim.isLeaving()
-                && (pod.isInWorkload || story.workload.members().isEmpty());
+                && !pod.hasGivenWorkUp;
     }
 
     // ---- 1. Healthy work runs -----------------------------------------------------------------------------
@@ -178,7 +171,12 @@ final class Promises {
         // A pod that has lost its label is no cost of the rollout.
         int least = combination.replicas() - combination.maxUnavailable()
                 - (combination.event() == Event.ISOLATION ? 1 : 0);
-        if (combination.work().hasBadVersion() && hadEvent && story.workload.version == 1
+        if (combination.work().hasPartlyBadVersion()) {
+            least = Math.min(least, combination.maxUnavailable() == 0 ? 1 : 0);
+        }
+        boolean replacesPods = combination.event() != Event.SHUTDOWN
+                && (combination.event() != Event.REPLACEMENT || combination.rollout() == Rollout.STATEFUL_SET);
+        if (combination.work().hasBadVersion() && hadEvent && story.workload.version == 1 && replacesPods
                 && !story.workload.isDeleted && story.workload.size(0) < least) {
             if (combination.rollout() == Rollout.RECREATE) {
                 excuses.add(Limit.RECREATE);
@@ -199,7 +197,7 @@ final class Promises {
             excuses.add(Limit.NO_GOOD_SHARD);
         } else if (hasTooFewShards()) {
             excuses.add(Limit.TOO_FEW_SHARDS);
-        } else if (members.stream().anyMatch(pod -> story.isBroken(pod) && !pod.isReady)
+        } else if (members.stream().anyMatch(pod -> story.isBroken(pod) && !pod.isAvailable())
                 && members.stream().allMatch(pod -> story.isBroken(pod) || pod.isReady)) {
             excuses.add(Limit.WAITS_FOR_BROKEN_POD);
         } else if (combination.work() == Work.SHARD_CRASHES && story.secondsBetweenCrashes >= 150
@@ -250,9 +248,7 @@ final class Promises {
     }
 
     private void misplaced(Absence absence, String what, boolean isForTrial) {
-        if (absence.witnesses.isEmpty()) {
-            excuses.add(Limit.NOBODY_REMEMBERS);
-        } else if (isForTrial) {
+        if (isForTrial) {
             excuses.add(Limit.TRIAL);
         } else {
             breach(Promise.NOTHING_MOVES_WITHOUT_NEED,
@@ -268,10 +264,9 @@ final class Promises {
         }
         for (Presence before : present) {
             if (!live.contains(before.pod) || !before.process.equals(before.pod.process)) {
-                absences.add(new Absence(before, story.now, earlierProcesses));
+                absences.add(new Absence(before, story.now));
             }
         }
-        earlierProcesses = processes(live);
         present.clear();
         for (KubePod pod : live) {
             if (pod.isReady && pod.process != null
@@ -284,17 +279,12 @@ final class Promises {
         absences.removeIf(absence -> !absence.of.pod.isInWorkload || hasEnded(absence, live));
     }
 
-    private static List<Fleet.Pod> processes(List<KubePod> live) {
-        return live.stream().map(pod -> Objects.requireNonNull(pod.process)).toList();
-    }
-
     private boolean isAskedFor(int shard) {
         return story.fleet.view().replicas().stream().anyMatch(replica -> replica.awaited().get(shard));
     }
 
     private boolean hasEnded(Absence absence, List<KubePod> live) {
         String name = absence.of.pod.name;
-        absence.witnesses.retainAll(processes(live));
         for (KubePod pod : live) {
             if (pod.name.equals(name) && pod.isReady && ++absence.secondsBack == WORK_SECONDS) {
                 checkReturn(absence, pod);
@@ -334,7 +324,7 @@ final class Promises {
             }
         }
         for (KubePod pod : pods()) {
-            if (!pod.isInWorkload && !story.workload.members().isEmpty() && !pod.shards().isEmpty()) {
+            if (pod.hasGivenWorkUp && !pod.shards().isEmpty()) {
                 breach(Promise.HEALTHY_WORK_RUNS, pod.name + " keeps shards outside its workload");
             }
         }
@@ -360,10 +350,10 @@ final class Promises {
     private int movesMax() {
         int replicas = combination.replicas();
         int changes = switch (combination.event()) {
-            case START, ORPHANS -> 0;
+            case START, ORPHANS, ADOPTION -> 0;
             case DEATH, FREEZE, ISOLATION -> 2;
             case TWO_DEATHS, SCALING -> 4;
-            case ROLLOUT -> 2 * replicas;
+            case ROLLOUT, REPLACEMENT, SHUTDOWN -> 2 * replicas;
             case UNDO -> 4 * replicas;
         };
         int fewest = Math.max(1, replicas - (combination.event() == Event.TWO_DEATHS ? 2 : 1));
@@ -381,8 +371,8 @@ final class Promises {
             if (silent[shard] < SILENCE_SECONDS) {
                 continue;
             }
-            // A group without replicas does not exist.
-            if (view.replicas().stream().allMatch(Replica::isLeaving) || isExplained(shard, view)) {
+            // A group whose replicas have all left does not exist.
+            if (view.assignment().shardCount() == 0 || isExplained(shard, view)) {
                 silent[shard] = SILENCE_SECONDS / 2;
             } else if (silent[shard] >= 2 * SILENCE_SECONDS) {
                 breach(Promise.NO_WORK_STOPS_IN_SILENCE,
@@ -391,18 +381,25 @@ final class Promises {
         }
     }
 
-    /** Whether the view has a state for the shard, and a replica that shows its cause. */
+    /** Whether the group shows a state for the shard, and its cause. */
     private boolean isExplained(int shard, GroupView view) {
-        ShardState state = story.fleet.stateOf(shard);
-        return view.replicas().stream().anyMatch(replica -> switch (state) {
-            case RUNNING, MOVING, RESHARDING -> false;
-            case FAILING -> replica.held().get(shard) && !replica.record().error().isEmpty();
-            case CRASHING -> replica.held().get(shard) && replica.details().crashes() > 0;
-            case STUCK -> replica.record().stuck().get(shard);
-            case STARTING ->
-                    replica.state() == ReplicaState.STARTING || !replica.details().absent().isEmpty();
-            case NO_CAPACITY -> replica.record().settings().maxShards() > 0;
-            case UNCLAIMED -> !replica.details().hindrance().isEmpty();
-        });
+        GroupStatus status = story.fleet.status();
+        GroupStatus.OfShard row = status.of(shard);
+        List<Replica> staying = view.replicas().stream().filter(replica -> !replica.isLeaving()).toList();
+        return switch (row.state()) {
+            // Nobody can know that an attempt will fail before one has failed there.
+            case RUNNING, MOVING -> combination.work().isSlow() && (row.isTrial() || pods().stream()
+                    .anyMatch(pod -> pod.shards().contains(shard) && !pod.failed.get(shard)));
+            case RESHARDING, WAITING, PAUSED -> false;
+            case FAILING -> !row.error().isEmpty() && !row.isRecovered();
+            case CRASHING -> row.crashes() > 0;
+            case STUCK -> true;
+            case STARTING -> row.reservedMillis() != 0
+                    || staying.stream().anyMatch(replica -> replica.state() == ReplicaState.STARTING);
+            case NO_CAPACITY ->
+                    staying.stream().allMatch(replica -> replica.record().settings().maxShards() > 0);
+            case UNCLAIMED -> staying.isEmpty()
+                    || staying.stream().anyMatch(replica -> !status.of(replica).hindrance().isEmpty());
+        };
     }
 }

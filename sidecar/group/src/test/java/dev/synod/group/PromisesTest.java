@@ -40,6 +40,12 @@ final class PromisesTest {
         assertThat(breaches(Combination.covering(4, seed))).isEmpty();
     }
 
+    @Test
+    @Tag("long")
+    void tenThousandRandomCombinationsKeepThePromises() {
+        assertThat(breaches(Combination.random(10_000, 1))).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"ROLLOUT VERSION_FAILS 4 4 DEFAULT WORK MIN_READY_SECONDS",
         "ROLLOUT VERSION_FAILS 1 1 DEFAULT WORK", "ROLLOUT WELL 1 4 DEFAULT STARTUP",

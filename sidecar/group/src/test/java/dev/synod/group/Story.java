@@ -82,8 +82,11 @@ final class Story {
     boolean canRun(KubePod pod, int shard) {
         return !hasFault || switch (combination.work()) {
             case WELL -> true;
-            case SHARD_FAILS, SHARD_CRASHES -> shard != badShard;
-            case REPLICA_FAILS, REPLICA_CRASHES, VERSION_FAILS, VERSION_CRASHES -> !isBroken(pod);
+            case SHARD_FAILS, SHARD_CRASHES, SHARD_FAILS_SLOWLY -> shard != badShard;
+            case REPLICA_FAILS, REPLICA_CRASHES, REPLICA_FAILS_SLOWLY, VERSION_FAILS, VERSION_CRASHES ->
+                    !isBroken(pod);
+            case VERSION_FAILS_ONE -> !isBroken(pod) || shard != badShard;
+            case VERSION_FAILS_MOST -> !isBroken(pod) || Math.floorMod(shard - badShard, 4) == 1;
             case OUTAGE -> false;
         };
     }
@@ -111,7 +114,8 @@ final class Story {
         }
         Long token = process.blocks.get(shard);
         boolean crashes = combination.work().crashes();
-        fleet.later(crashes ? 1 : 0.2, () -> {
+        double seconds = combination.work().isSlow() ? Combination.SLOW_SECONDS : 0.2;
+        fleet.later(crashes ? 1 : seconds, () -> {
             if (pod.isFrozen || token == null || !token.equals(process.blocks.get(shard))) {
                 return;
             }
@@ -141,12 +145,36 @@ final class Story {
                 workload.scale(combination.replicas());
             }
             case ISOLATION -> chosen.stream().limit(1).forEach(this::isolate);
-            case ORPHANS -> {
-                workload.isDeleted = true;
-                chosen.forEach(pod -> pod.isInWorkload = false);
+            case ORPHANS -> orphan(chosen);
+            case REPLACEMENT -> replace(chosen);
+            case ADOPTION -> {
+                orphan(chosen);
+                pass(20);
+                chosen.forEach(pod -> pod.isInWorkload = true);
+                workload.isDeleted = false;
+            }
+            case SHUTDOWN -> {
+                chosen.stream().limit(1).forEach(this::isolate);
+                pass(60);
+                workload.scale(0);
             }
         }
         pass(30);
+    }
+
+    private void orphan(List<KubePod> pods) {
+        workload.isDeleted = true;
+        pods.forEach(pod -> pod.isInWorkload = false);
+    }
+
+    /** The pods of a StatefulSet keep their names, so it can only adopt them. */
+    private void replace(List<KubePod> pods) {
+        if (combination.rollout() != Rollout.STATEFUL_SET) {
+            orphan(pods);
+            pass(20);
+            workload.createAgain();
+        }
+        workload.version = 1;
     }
 
     private void undo() {

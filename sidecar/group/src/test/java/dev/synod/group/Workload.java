@@ -51,9 +51,16 @@ final class Workload {
 
     /** A Deployment scales its ReplicaSets in proportion. */
     void scale(int wanted) {
-        sizes[1 - version] = Math.round((float) sizes[1 - version] * wanted / replicas);
+        sizes[1 - version] = Math.round((float) sizes[1 - version] * wanted / Math.max(1, replicas));
         sizes[version] = Math.min(sizes[version], wanted + combination.maxSurge() - sizes[1 - version]);
         replicas = wanted;
+    }
+
+    /** It is created again. It adopts no pod, because its ReplicaSets have been deleted too. */
+    void createAgain() {
+        isDeleted = false;
+        sizes[0] = 0;
+        sizes[1] = 0;
     }
 
     /** One second has passed. */
@@ -68,8 +75,11 @@ final class Workload {
             case RECREATE -> recreate();
             case STATEFUL_SET -> updateInOrder();
         }
-        boolean remains = !members().isEmpty();
-        pods.forEach(pod -> pod.standing.leftWorkload(!pod.isInWorkload && remains));
+        boolean isAnyReady = members().stream().anyMatch(pod -> pod.isReady);
+        for (KubePod pod : pods) {
+            pod.hasGivenWorkUp = !pod.isInWorkload && (pod.hasGivenWorkUp || isAnyReady);
+            pod.standing.leftWorkload(pod.hasGivenWorkUp);
+        }
     }
 
     private void roll() {
