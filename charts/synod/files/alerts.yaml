@@ -369,13 +369,15 @@ groups:
         annotations:
           summary: "{{ if $labels.group_name }}The group {{ $labels.group_namespace }}/{{ $labels.group_name }}{{ else }}A group{{ end }} in {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has shards that nobody runs, because no replica may take them."
           runbook_url: docs/operate/alerts.md#synodshardunserved
-      # Nothing remains of a group without replicas. Its series also end without a leader, when the operator does
-      # not pass on the series of the leader, and when it loses its name.
+      # Only a group with replicas has the state "running". Its series also end without a leader, when the operator
+      # does not pass on the series of the leader, and when it loses its name. A paused group needs no replicas.
       - alert: SynodGroupGone
         expr: |-
           max by (namespace, synod_dev_cluster, team, group_namespace, group_name) (
             max_over_time(synod_group_shards{group_name!="", state="running"}[1h]))
-          unless on (namespace, synod_dev_cluster, group_namespace, group_name) synod_group_replicas
+          unless on (namespace, synod_dev_cluster, group_namespace, group_name) (synod_group_replicas > 0)
+          unless on (namespace, synod_dev_cluster, group_namespace, group_name) (
+            synod_group_shards{state="paused"} unless ignoring (state) synod_group_shards{state!="paused"})
           and on (namespace, synod_dev_cluster) (synod_groups and on (namespace, pod) synod_jobs)
           unless on (namespace, synod_dev_cluster) synod_group_replicas{group_name=""}
         for: 3m

@@ -300,11 +300,14 @@ SynodShardUnowned:
   fires:
     - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 1']
     - ['synod_group_shards{MEMBER, group_name="orders", state="resharding"} 64']
+    # All replicas have died.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 8', 'synod_group_replicas{MEMBER, group_name="orders"} 0']
     # A pod that crashes in a loop, in a group beyond those with a name.
     - ['synod_group_shards{MEMBER, state="starting"} 8 8 stale _ 8x40', 'synod_group_shards{MEMBER, state="unclaimed"} _ _ 8 8 stale']
   silent:
     - ['synod_group_shards{MEMBER, group_name="ids", state="no_capacity"} 1021', 'synod_group_shards{MEMBER, group_name="ids", state="running"} 3']
-    # All replicas are gone.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="paused"} 1', 'synod_group_shards{MEMBER, group_name="orders", state="waiting"} 7']
+    # All replicas have left.
     - ['synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} 8 8 stale', 'synod_groups{MEMBER} 1 1 0x40']
     - ['synod_group_shards{MEMBER, group_name="a", state="starting"} 8 8 stale', 'synod_group_shards{MEMBER, group_name="b", state="starting"} _ _ 8 8 stale']
 SynodShardUnserved:
@@ -316,7 +319,13 @@ SynodShardUnserved:
 SynodGroupGone:
   fires:
     - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale', 'synod_groups{MEMBER} 1 0x40', 'synod_jobs{MEMBER} 0']
+    # All replicas have died, so the plan remains.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 0x40', 'synod_group_shards{MEMBER, group_name="orders", state="unclaimed"} _ 8x40', 'synod_groups{MEMBER} 1', 'synod_jobs{MEMBER} 0']
+    # Only one of its shards is paused.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 0x40', 'synod_group_shards{MEMBER, group_name="orders", state="paused"} _ 1x40', 'synod_group_shards{MEMBER, group_name="orders", state="no_capacity"} _ 7x40', 'synod_groups{MEMBER} 1', 'synod_jobs{MEMBER} 0']
   silent:
+    # A paused group that was scaled to zero.
+    - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale', 'synod_group_replicas{MEMBER, group_name="orders"} 2 0x40', 'synod_group_shards{MEMBER, group_name="orders", state="paused"} _ 8x40', 'synod_groups{MEMBER} 1', 'synod_jobs{MEMBER} 0']
     # A rollout with Recreate.
     - ['synod_group_shards{MEMBER, group_name="orders", state="running"} 8 stale _ 8x40', 'synod_group_replicas{MEMBER, group_name="orders"} 2 stale _ 2x40', 'synod_groups{MEMBER} 1 0 0 1x40', 'synod_jobs{MEMBER} 0']
     # Another member leads.

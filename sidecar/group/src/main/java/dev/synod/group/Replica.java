@@ -32,7 +32,7 @@ public record Replica(String id, String identity, long joinRevision, ReplicaReco
     }
 
     /** Whether both stay, and a client cannot tell them apart when it locates a key. */
-    boolean hasSameAddress(Replica other) {
+    public boolean hasSameAddress(Replica other) {
         return !id.equals(other.id) && !isLeaving() && !other.isLeaving() && identity.equals(other.identity)
                 && record.settings().value().length() > 0
                 && record.settings().value().equals(other.record.settings().value());

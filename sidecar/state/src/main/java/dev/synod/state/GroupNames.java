@@ -35,6 +35,11 @@ public final class GroupNames {
                 && stored.lastIndexOf('/') > slash + 1 + PREFIX.length();
     }
 
+    /** Whether a key, with its namespace, is the plan of a group. */
+    public static boolean isPlan(String stored) {
+        return stored.endsWith('/' + PLAN) && isOfGroup(stored);
+    }
+
     /** The group of a lock or key, both with their namespace; null if it belongs to none. */
     public static @Nullable String groupOf(String stored) {
         if (!isOfGroup(stored)) {
@@ -86,7 +91,7 @@ public final class GroupNames {
             return false;
         }
         return put.session() == 0
-                ? put.key().endsWith('/' + PLAN) && put.value().length() <= SMALL_PLAN_BYTES
+                ? isPlan(put.key()) && put.value().length() <= SMALL_PLAN_BYTES
                 : put.value().length() <= RECORD_BYTES_MAX;
     }
 }

@@ -96,8 +96,8 @@ public final class Needs {
         }
     }
 
-    /** The call deletes a job. Its record then no longer shows who acted, so the audit log must. */
-    public void jobDeletion(String namespace, String name) {
+    /** The call deletes a job or steers a group. The state does not show who acted, so the audit log must. */
+    public void auditedWrite(String namespace, String name) {
         name(Verb.WRITE, namespace, name);
         audited = true;
     }

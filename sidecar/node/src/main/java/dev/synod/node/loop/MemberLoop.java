@@ -2,6 +2,7 @@ package dev.synod.node.loop;
 
 import dev.synod.bytes.SeededRandom;
 import dev.synod.member.Answer;
+import dev.synod.member.GroupPlanning;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
 import dev.synod.member.MemberEvent;
@@ -366,6 +367,10 @@ public final class MemberLoop {
             requests.told(notice);
         }
         for (Part.Output output : effects.partOutput()) {
+            if (output instanceof GroupPlanning.Failed(String group, RuntimeException bug)) {
+                LOG.error("a bug keeps the shards of the group {} from moving; report it with this log",
+                        group, bug);
+            }
             parts.forEach(clients -> clients.output(output));
         }
     }

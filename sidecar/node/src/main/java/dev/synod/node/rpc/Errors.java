@@ -290,6 +290,27 @@ public final class Errors {
                 "the job changed during each attempt; stop its clients, or try again").raise();
     }
 
+    /** The group has neither replicas nor a plan. */
+    public static StatusRuntimeException groupNotFound(String name, String namespace) {
+        return new Problem(new Row(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_GROUP_NOT_FOUND),
+                "there is no group %s in the namespace %s; see synodctl group list".formatted(name,
+                        namespace))
+                .raise();
+    }
+
+    /** The state of a group does not allow an action. */
+    public static StatusRuntimeException groupRefuses(String name, String why) {
+        return new Problem(
+                new Row(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_GROUP_ACTION_REFUSED),
+                "the group %s was not changed: %s".formatted(name, why)).raise();
+    }
+
+    /** The plan of a group has changed during each attempt to change it. */
+    public static StatusRuntimeException groupChanged() {
+        return new Problem(new Row(Status.Code.ABORTED, ErrorReason.ERROR_REASON_REVISION_MISMATCH),
+                "the plan of the group changed during each attempt; try again").raise();
+    }
+
     /** The sidecar is about to stop. */
     public static StatusRuntimeException draining() {
         return new Problem(new Row(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_DRAINING), """

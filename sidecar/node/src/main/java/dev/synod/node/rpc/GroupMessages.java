@@ -25,12 +25,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Converts a group to its message at a member, and that to a view at the sidecar of a replica. */
 public final class GroupMessages {
     private static final int DETAILS_MAX = 64;
 
     private GroupMessages() {}
+
+    /** Whether a group has replicas or a plan. */
+    public static boolean exists(Group group) {
+        return group.getReplicasCount() > 0 || group.getHasPlan();
+    }
 
     /** Reads the group that has the name {@code stored} with its namespace, and names it {@code shown}. */
     public static Group read(StateMachine machine, String stored, String shown) {
@@ -40,7 +46,11 @@ public final class GroupMessages {
         Group.Builder group =
                 Group.newBuilder().setName(shown).setShards(plan.shardCount()).setHasPlan(plan.hasPlan());
         plan.stopped().stream().forEach(group::addStoppedShards);
-        view.replicas().forEach(replica -> group.addReplicas(message(replica, status.of(replica), plan)));
+        Map<String, List<Replica>> byIdentity =
+                view.replicas().stream().collect(Collectors.groupingBy(Replica::identity));
+        view.replicas().forEach(replica -> group.addReplicas(message(replica, status.of(replica), plan)
+                .setHasTwin(byIdentity.getOrDefault(replica.identity(), List.of()).stream()
+                        .anyMatch(replica::hasSameAddress))));
         var exceptions = new TreeMap<dev.synod.group.ShardState, ShardSet.Builder>(Comparator.reverseOrder());
         Map<GroupStatus.OfShard, BitSet> details = new LinkedHashMap<>();
         for (int shard = 0; shard < plan.shardCount(); shard++) {

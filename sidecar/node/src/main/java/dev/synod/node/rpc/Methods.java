@@ -31,6 +31,7 @@ import dev.synod.coordination.v1.CheckFencingTokenRequest;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CompactHistoryRequest;
+import dev.synod.coordination.v1.ControlGroupRequest;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.DeleteJobRequest;
@@ -224,7 +225,7 @@ public final class Methods {
             method(JobServiceGrpc.getDeleteJobMethod(), DeleteJobRequest.class,
                     COMMAND, NEVER,
                     "`write` for the job",
-                    (request, needs) -> needs.jobDeletion(request.getNamespace(), request.getName())),
+                    (request, needs) -> needs.auditedWrite(request.getNamespace(), request.getName())),
             method(JobServiceGrpc.getPruneJobsMethod(), PruneJobsRequest.class,
                     COMMAND, NEVER,
                     "`read` and `write` for the whole prefix; with `all_namespaces`, for all names",
@@ -242,7 +243,11 @@ public final class Methods {
             method(GroupServiceGrpc.getWatchGroupMethod(), WatchGroupRequest.class,
                     WATCH, READS,
                     "`read` for the group",
-                    (request, needs) -> needs.name(READ, request.getNamespace(), request.getName())));
+                    (request, needs) -> needs.name(READ, request.getNamespace(), request.getName())),
+            method(GroupServiceGrpc.getControlGroupMethod(), ControlGroupRequest.class,
+                    COMMAND, NEVER,
+                    "`write` for the group",
+                    (request, needs) -> needs.auditedWrite(request.getNamespace(), request.getName())));
 
     private static final List<Method> VALUES = List.of(
             method(ValueServiceGrpc.getGetValueMethod(), GetValueRequest.class,

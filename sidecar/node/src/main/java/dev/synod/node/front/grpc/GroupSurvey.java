@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A pass of a {@link Survey} over all groups. Those that get no name are added up in series without one. */
 final class GroupSurvey implements Survey.Pass {
-    private static final Gauge COUNT = new Gauge("synod_groups", "groups with replicas; only at the leader");
+    private static final Gauge COUNT =
+            new Gauge("synod_groups", "groups with replicas or a plan; only at the leader");
     private static final Gauge REPLICAS = new Gauge("synod_group_replicas", "replicas of a group");
     private static final Gauge SHARDS = new Gauge("synod_group_shards", "shards of a group, by state");
     private static final Gauge CRASHING =
@@ -36,7 +37,8 @@ final class GroupSurvey implements Survey.Pass {
     /** A slice ends when it has read this many replicas and shards. */
     private static final int SLICE_ITEMS = 256;
     private static final Set<ShardState> WELL = Set.of(ShardState.SHARD_STATE_RUNNING,
-            ShardState.SHARD_STATE_NO_CAPACITY, ShardState.SHARD_STATE_MOVING);
+            ShardState.SHARD_STATE_NO_CAPACITY, ShardState.SHARD_STATE_MOVING,
+            ShardState.SHARD_STATE_PAUSED, ShardState.SHARD_STATE_WAITING);
     /** Prometheus treats an empty label as a missing one. */
     private static final Labels UNNAMED = labels("", "");
     private static final Pattern SESSION = Pattern.compile("(\\d{1,18})-");
@@ -84,7 +86,7 @@ final class GroupSurvey implements Survey.Pass {
     }
 
     private void count(Group group, StateMachine state) {
-        if (group.getReplicasCount() == 0) {
+        if (!GroupMessages.exists(group)) {
             return;
         }
         count++;
@@ -116,8 +118,14 @@ final class GroupSurvey implements Survey.Pass {
         return rest;
     }
 
-    /** With one shard for each replica, the others are numbers that are not in use, and no work waits. */
+    /**
+     * With one shard for each replica, the others are numbers that are not in use, and no work waits. If all
+     * replicas have left, the group was scaled to zero.
+     */
     private static int unserved(Group group) {
+        if (group.getReplicasCount() == 0) {
+            return 0;
+        }
         List<GroupReplica> takers = group.getReplicasList().stream()
                 .filter(replica -> replica.getShardCount() == group.getShards()
                         && replica.getState() != ReplicaState.REPLICA_STATE_LEAVING)
@@ -146,7 +154,8 @@ final class GroupSurvey implements Survey.Pass {
         if (unserved(group) > 0) {
             samples.add(new Sample(UNSERVED, labels, unserved(group)));
         }
-        if (group.getShards() > 0) {
+        // An alert takes the end of this series for the time at which the group has lost its replicas.
+        if (group.getShards() > 0 && group.getReplicasCount() > 0) {
             samples.add(shards(labels, ShardState.SHARD_STATE_RUNNING, running));
         }
         return samples;

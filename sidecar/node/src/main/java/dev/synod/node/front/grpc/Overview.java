@@ -128,9 +128,10 @@ final class Overview {
             Group whole = GroupMessages.read(state, name, name);
             bytes += whole.getSerializedSize();
             items += GroupSurvey.items(whole);
-            Group.Builder group = whole.toBuilder();
-            group.getReplicasBuilderList().forEach(replica -> replica.clearValue().clearPreviousShards());
-            if (group.getReplicasCount() > 0) {
+            Group.Builder group = whole.toBuilder().clearStoppedShards();
+            group.getReplicasBuilderList()
+                    .forEach(replica -> replica.clearValue().clearPreviousShards().clearAssignedShards());
+            if (GroupMessages.exists(whole)) {
                 groups.add(group.build());
             }
         }

@@ -15,6 +15,7 @@ import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;
 import dev.synod.state.Fence;
+import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Label;
 import dev.synod.state.Limits;
@@ -153,6 +154,17 @@ final class RequestFields {
                     together"""
                     .formatted(field, name.length(), stored.length(), namespace.stored(""),
                             Limits.NAME_BYTES_MAX));
+        }
+        return stored;
+    }
+
+    /** Reads the key of a put. Only members write plans, which may use the reserve of a full state. */
+    String keyOfPut(Namespace own, String field, String given) {
+        String stored = name(own, field, given);
+        if (GroupNames.isPlan(stored)) {
+            violation(ErrorReason.ERROR_REASON_NAME_INVALID, field, field + """
+                     is the plan of a group, which only members write; use another key, or synodctl group \
+                    pause, resume or retry""");
         }
         return stored;
     }

@@ -159,7 +159,7 @@ final class Transactions {
     }
 
     private Operation put(String field, dev.synod.coordination.v1.Operation.Put put) {
-        String key = fields.name(namespace, field + ".key", put.getKey());
+        String key = fields.keyOfPut(namespace, field + ".key", put.getKey());
         keys.add(put.getKey());
         Bytes value = fields.value(field + ".value", put.getValue());
         return new Operation.Put(key, value,

@@ -4,7 +4,9 @@ import dev.synod.admin.v1.Trouble.Kind;
 import dev.synod.admin.v1.Trouble.Reason;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ShardDetail;
 import dev.synod.coordination.v1.ShardSet;
+import dev.synod.coordination.v1.ShardState;
 import dev.synod.coordination.v1.StuckWork;
 import dev.synod.job.JobRecord;
 import dev.synod.job.Run;
@@ -77,10 +79,7 @@ final class TroubleFindings {
      * So the session with such an identity counts only if its team may run the job.
      */
     private Set<String> teamsOf(String job, JobRecord record) {
-        Namespace namespace = Namespace.of(job);
-        List<String> owners = access.teams().agents().entrySet().stream()
-                .filter(it -> it.getValue().equals(namespace.name())).map(it -> it.getKey().namespace())
-                .toList();
+        List<String> owners = ownersOf(job);
         Set<String> all = new HashSet<>(owners);
         Stream.concat(Stream.of(record.writer()), record.runs().stream().map(Run::identity))
                 .filter(identity -> !identity.isEmpty()).distinct()
@@ -88,6 +87,12 @@ final class TroubleFindings {
                 .filter(team -> team.equals(OF_CLUSTER) ? owners.isEmpty() : mayHold(team, job))
                 .forEach(all::add);
         return all;
+    }
+
+    private List<String> ownersOf(String stored) {
+        String namespace = Namespace.of(stored).name();
+        return access.teams().agents().entrySet().stream().filter(it -> it.getValue().equals(namespace))
+                .map(it -> it.getKey().namespace()).toList();
     }
 
     private boolean mayHold(String team, String job) {
@@ -124,18 +129,36 @@ final class TroubleFindings {
         for (ShardSet set : group.getExceptionsList()) {
             switch (set.getState()) {
                 case SHARD_STATE_CRASHING -> add(group, Reason.REASON_FAILING, _ -> false);
-                case SHARD_STATE_FAILING -> addIfAny(group, Reason.REASON_FAILING,
-                        replica -> replica.getFailedShardsCount() > replica.getRecoveredShardsCount());
+                case SHARD_STATE_FAILING -> failing(group);
                 case SHARD_STATE_STUCK ->
                         addIfAny(group, Reason.REASON_STUCK, replica -> replica.getStuckShardsCount() > 0);
-                // Without an obstacle, this state lasts only a moment.
-                case SHARD_STATE_UNCLAIMED ->
-                        addIfAny(group, Reason.REASON_UNSERVED, replica -> !replica.getObstacle().isEmpty());
+                case SHARD_STATE_UNCLAIMED -> unclaimed(group);
                 default -> {}
             }
         }
         if (isUnserved) {
             add(group, Reason.REASON_UNSERVED, _ -> false);
+        }
+    }
+
+    /** The plan does not count the failures at replicas of release 0.10.0. */
+    private void failing(Group group) {
+        Predicate<GroupReplica> isCause =
+                replica -> replica.getFailedShardsCount() > replica.getRecoveredShardsCount();
+        List<ShardDetail> details = group.getShardDetailsList().stream()
+                .filter(detail -> detail.getState() == ShardState.SHARD_STATE_FAILING).toList();
+        if (details.isEmpty()) {
+            addIfAny(group, Reason.REASON_FAILING, isCause);
+        } else if (!details.stream().allMatch(ShardDetail::getIsRecovered)) {
+            add(group, Reason.REASON_FAILING, isCause);
+        }
+    }
+
+    /** This state lasts only a moment, unless a replica has an obstacle or all have died. */
+    private void unclaimed(Group group) {
+        Predicate<GroupReplica> isCause = replica -> !replica.getObstacle().isEmpty();
+        if (group.getReplicasCount() == 0 || group.getReplicasList().stream().anyMatch(isCause)) {
+            add(group, Reason.REASON_UNSERVED, isCause);
         }
     }
 
@@ -145,7 +168,10 @@ final class TroubleFindings {
         }
     }
 
-    /** Reports to the team of each replica. Only the team of a replica that is a cause gets its pod. */
+    /**
+     * Reports to the team of each replica, or without replicas to those that own the namespace. Only the team
+     * of a replica that is a cause gets its pod.
+     */
     private void add(Group group, Reason reason, Predicate<GroupReplica> isCause) {
         Map<String, String> pods = new HashMap<>();
         for (GroupReplica replica : group.getReplicasList()) {
@@ -153,6 +179,10 @@ final class TroubleFindings {
             teamOf(state.session(session)).ifPresent(
                     team -> pods.merge(team, isCause.test(replica) ? replica.getIdentity() : "",
                             (first, next) -> first.isEmpty() ? next : first));
+        }
+        if (group.getReplicasCount() == 0) {
+            List<String> owners = ownersOf(group.getName());
+            (owners.isEmpty() ? List.of(OF_CLUSTER) : owners).forEach(team -> pods.put(team, ""));
         }
         pods.forEach((team, pod) -> found
                 .add(TroublesOfTeams.trouble(team, Kind.KIND_GROUP, group.getName(), reason, pod)));

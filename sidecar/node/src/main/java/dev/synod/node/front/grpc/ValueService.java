@@ -133,7 +133,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     public void putValue(PutValueRequest request, StreamObserver<PutValueResponse> out) {
         calls.answer(out, fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
-            String key = fields.name(namespace, "key", request.getKey());
+            String key = fields.keyOfPut(namespace, "key", request.getKey());
             Bytes value = fields.value("value", request.getValue());
             long bound = fields.own("bound_session_id", request.getBoundSessionId());
             var operation = new Operation.Put(key, value, bound);
