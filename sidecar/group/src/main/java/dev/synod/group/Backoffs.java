@@ -24,8 +24,13 @@ final class Backoffs {
         return Math.min(FIRST_MILLIS << 2 * Math.clamp(crashes - CRASHES_MIN, 0, 10), LONG_MILLIS_MAX);
     }
 
-    /** The least wait after a trial that has kept a healthy shard from working for this time. */
+    /** The least wait after a slow trial, which has kept a healthy shard from working for this time. */
     static long afterTrialOf(int seconds) {
-        return Math.min(15_000L * seconds, LONG_MILLIS_MAX);
+        return isSlow(seconds) ? Math.min(15_000L * seconds, LONG_MILLIS_MAX) : 0;
+    }
+
+    /** Whether work that has failed after this time looked successful at first. */
+    static boolean isSlow(int seconds) {
+        return seconds * Timing.SECOND_NANOS >= Timing.PROOF_NANOS;
     }
 }

@@ -124,7 +124,8 @@ public final class GroupStatus {
         if (shard.isCrashing() || ofHolder != null && ofHolder.facts.crashing().get(number)) {
             return ShardState.CRASHING;
         }
-        if (shard.failures > 0 || holder != null && holder.record().failed().get(number)) {
+        if (shard.failures > 0 && (holder != null || !shard.isRecovered)
+                || holder != null && holder.record().failed().get(number)) {
             return ShardState.FAILING;
         }
         if (holder != null && !shard.isWaiting) {
@@ -144,7 +145,7 @@ public final class GroupStatus {
         if (shard.host == null && shard.isReserved()) {
             return ShardState.STARTING;
         }
-        return shard.ends > 0 ? ShardState.WAITING : ShardState.UNCLAIMED;
+        return shard.ends > 0 && shard.failures == 0 ? ShardState.WAITING : ShardState.UNCLAIMED;
     }
 
     /** What has happened to a shard, and what happens next. */

@@ -3,6 +3,7 @@ package dev.synod.group;
 import dev.synod.group.ReplicaRow.Fault;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Enters into the plan how work has gone.
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  *   <li>A death counts against the replica, and against the shards that it has started last, if that was in
  *   the last 30 s.
  *   <li>If a healthy shard fails or crashes on trial, that counts only against the replica.
- *   <li>If a shard that fails at its home works on trial elsewhere, its home is in doubt.
+ *   <li>If a shard that fails at one replica works at another, the first one is in doubt.
  *   <li>A doubt ends when a shard that has failed at the replica works there. If no such shard works
  *   elsewhere, any shard will do.
  * </ol>
@@ -45,7 +46,7 @@ final class Outcomes {
         boolean wasTrial = false;
         for (ShardRow shard : recent) {
             boolean isBlamed = lastMillis - shard.sinceMillis <= TOGETHER_MILLIS;
-            boolean isSpared = isOnTrialAwayFromHome(shard, replica) && !shard.hasTrouble();
+            boolean isSpared = isSpared(shard, replica);
             wasTrial |= isBlamed && isSpared;
             if (isBlamed) {
                 replica.failed.set(shard.number);
@@ -62,8 +63,11 @@ final class Outcomes {
                 nowMillis);
     }
 
-    private static boolean isOnTrialAwayFromHome(ShardRow shard, ReplicaRow replica) {
-        return replica.equals(shard.host) && shard.home != null && !replica.equals(shard.home);
+    /** Whether the shard is healthy, is on trial at this replica, and can return to a better one. */
+    private static boolean isSpared(ShardRow shard, ReplicaRow replica) {
+        ReplicaRow home = shard.home;
+        return replica.equals(shard.host) && !shard.hasTrouble() && home != null && !home.equals(replica)
+                && home.isReady() && !home.isInDoubt();
     }
 
     /** Follows the locks, and the reports of the replicas. */
@@ -126,7 +130,7 @@ final class Outcomes {
                     Timing.millis(Timing.PROOF_NANOS) + 1_000L * ranSeconds, nowMillis);
             replica.dueMillis = Math.max(replica.dueMillis, nowMillis + Backoffs.afterTrialOf(ranSeconds));
         }
-        if (shard.hasTrouble() || !isOnTrialAwayFromHome(shard, replica)) {
+        if (!isSpared(shard, replica)) {
             shard.failures++;
             shard.isRecovered = false;
             shard.ranSeconds = ranSeconds;
@@ -152,20 +156,32 @@ final class Outcomes {
     }
 
     private void succeeded(ShardRow shard, ReplicaRow replica) {
-        ReplicaRow home = shard.home;
-        if (shard.hasTrouble() && isOnTrialAwayFromHome(shard, replica) && home != null
-                && home.failed.get(shard.number) && !home.isInDoubt() && home.followsPlan()) {
-            home.addFault(shard.crashes > 0 ? Fault.CRASHES : Fault.FAILS, Backoffs.CRASHES_MIN,
-                    shard.proofMillis(), nowMillis);
-            // The cause is not an outage that all share, so other shards need not wait for its end either.
-            plan.shards.stream().filter(other -> other.failures > 0 && !other.isCrashing())
-                    .forEach(other -> other.dueMillis = Math.min(other.dueMillis, nowMillis));
+        if (shard.hasTrouble() && replica.equals(shard.host)) {
+            doubt(shard.home, shard, replica);
+        }
+        // After a backoff, the shard may just have been repaired.
+        if (shard.hasTrouble() && shard.crashes == 0
+                && shard.sinceMillis - shard.endedMillis < Timing.millis(Timing.PROOF_NANOS)) {
+            doubt(shard.failedAt, shard, replica);
         }
         shard.crashes = 0;
         shard.isRecovered = shard.failures > 0;
         if (!replica.isInDoubt()) {
             replica.failed.clear(shard.number);
         }
+    }
+
+    /** The shard works at the last replica, so the first one is to blame if it has failed there. */
+    private void doubt(@Nullable ReplicaRow other, ShardRow shard, ReplicaRow replica) {
+        if (other == null || other.equals(replica) || !other.failed.get(shard.number) || other.isInDoubt()
+                || !other.followsPlan()) {
+            return;
+        }
+        other.addFault(shard.crashes > 0 ? Fault.CRASHES : Fault.FAILS, Backoffs.CRASHES_MIN,
+                shard.proofMillis(), nowMillis);
+        // The cause is not an outage that all share, so other shards need not wait for its end either.
+        plan.shards.stream().filter(each -> each.failures > 0 && !each.isCrashing())
+                .forEach(each -> each.dueMillis = Math.min(each.dueMillis, nowMillis));
     }
 
     /** The shard has worked at a replica for as long as the faults of that replica demand. */

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,8 @@ final class Placement {
     private final List<Share> shares;
     /** In the order in which they get the remainder. It differs between groups, so that small ones spread. */
     private final List<Share> turns;
+    /** By the id of their home, the shards that are not on trial. */
+    private final TreeMap<String, List<ShardRow>> spare = new TreeMap<>();
 
     Placement(Planning round) {
         this.round = round;
@@ -87,13 +90,19 @@ final class Placement {
             while (better < home.rank() && roomByRank[better] == 0) {
                 better++;
             }
-            if (better < home.rank() && !shard.isReserved()) {
+            if (better < home.rank() && !shard.isReserved() && !hasLastAttempt(shard, home)) {
                 roomByRank[better]--;
                 round.setHome(shard, null);
             } else if (home.room() < 0) {
                 round.setHome(shard, null);
             }
         }
+    }
+
+    /** A doubt can be due to an outage that has just ended, so a shard leaves only when it fails again. */
+    private static boolean hasLastAttempt(ShardRow shard, ReplicaRow home) {
+        return home.isReady() && home.fault == ReplicaRow.Fault.FAILS && shard.failures > 0
+                && !shard.isCrashing() && shard.host == null && shard.endedMillis < home.faultMillis;
     }
 
     private void givePreviousShards(ReplicaRow replica) {
@@ -176,25 +185,41 @@ final class Placement {
         }
     }
 
-    /** Shards with trouble come last, because they would give the receiver no work. */
     private void move(List<Share> receivers) {
-        for (Share donor : shares) {
-            if (donor.change >= 0) {
-                continue;
+        for (ShardRow shard : shards) {
+            if (shard.home != null && shard.host == null) {
+                spare.computeIfAbsent(shard.home.id, _ -> new ArrayList<>()).add(shard);
             }
-            List<ShardRow> spare = new ArrayList<>(shards.reversed().stream()
-                    .filter(shard -> donor.replica.equals(shard.home) && shard.host == null).toList());
-            for (Share receiver : receivers) {
-                ReplicaRow to = receiver.replica;
-                spare.sort(Comparator
-                        .<ShardRow, Boolean>comparing(shard -> !shard.runsAt(to))
-                        .thenComparing(shard -> shard.hasTrouble() || to.failed.get(shard.number))
-                        .thenComparing(shard -> shard.runsAt(donor.replica)));
-                for (; donor.change < 0 && receiver.change > 0 && !spare.isEmpty(); receiver.change--) {
-                    round.setHome(spare.removeFirst(), to);
-                    donor.change++;
+        }
+        for (Share receiver : receivers) {
+            for (Share donor : shares) {
+                if (donor.change < 0 && receiver.change > 0) {
+                    move(donor, receiver);
                 }
             }
+        }
+    }
+
+    /** Healthy shards move as long as that makes their numbers more even, and then those with trouble. */
+    private void move(Share donor, Share receiver) {
+        ReplicaRow to = receiver.replica;
+        List<ShardRow> from = spare.computeIfAbsent(donor.replica.id, _ -> new ArrayList<>());
+        List<ShardRow> has = spare.computeIfAbsent(to.id, _ -> new ArrayList<>());
+        long lead = from.stream().filter(shard -> !shard.hasTrouble()).count()
+                - has.stream().filter(shard -> !shard.hasTrouble()).count();
+        from.sort(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.runsAt(to))
+                .thenComparing(shard -> to.failed.get(shard.number))
+                .thenComparing(shard -> shard.runsAt(donor.replica))
+                .thenComparingInt(shard -> -shard.number));
+        for (; donor.change < 0 && receiver.change > 0 && !from.isEmpty(); receiver.change--) {
+            boolean movesHealthy = lead >= 2;
+            ShardRow next = from.stream().filter(shard -> shard.hasTrouble() != movesHealthy).findFirst()
+                    .orElse(from.getFirst());
+            lead -= next.hasTrouble() ? 0 : 2;
+            from.remove(next);
+            has.add(next);
+            round.setHome(next, to);
+            donor.change++;
         }
     }
 }

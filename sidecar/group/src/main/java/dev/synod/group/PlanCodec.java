@@ -136,7 +136,7 @@ final class PlanCodec {
             replica(bytes, row.owner);
             time(bytes, row.sinceMillis);
             if (hasHistory) {
-                time(bytes, row.isWaiting ? row.endedMillis : 0);
+                time(bytes, row.endedMillis);
                 time(bytes, row.isWaiting ? row.dueMillis : 0);
                 number(bytes, Math.min(row.ends, COUNTER_MAX));
                 number(bytes, Math.min(row.failures, COUNTER_MAX));

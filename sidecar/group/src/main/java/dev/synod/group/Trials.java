@@ -46,7 +46,7 @@ final class Trials {
     static boolean canEndDoubt(Planning round, ShardRow shard, ReplicaRow replica) {
         return replica.failed.get(shard.number)
                 || (!replica.equals(shard.owner) || shard.sinceMillis >= replica.faultMillis)
-                        && round.evidenceAgainst(replica).isEmpty();
+                        && (replica.fault != ReplicaRow.Fault.FAILS || round.evidenceAgainst(replica).isEmpty());
     }
 
     void begin() {
@@ -175,7 +175,7 @@ final class Trials {
 
     /** Work that fails only after a timeout has no time for a third attempt. */
     private static boolean keepsFailing(ShardRow shard) {
-        boolean isSlow = 1_000L * shard.ranSeconds >= Timing.millis(Timing.PROOF_NANOS);
+        boolean isSlow = Backoffs.isSlow(shard.ranSeconds);
         return shard.isWaiting && !shard.isPaused && shard.home != null && shard.home.takesShards()
                 && (shard.isCrashing() || shard.failures >= (isSlow ? FAILURES_MIN - 1 : FAILURES_MIN)
                         && shard.home.failed.get(shard.number));

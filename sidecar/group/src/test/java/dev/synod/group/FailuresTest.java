@@ -32,8 +32,7 @@ final class FailuresTest {
         pod.end(0, new BlockEnd.Failed("no connection"));
         fleet.pass(0.5);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.FAILING);
-        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().record().error())
-                .isEqualTo("shard 0: no connection");
+        assertThat(fleet.statusOf(pod).error()).isEqualTo("shard 0: no connection");
         fleet.pass(3_600);
 
         assertThat(fleet.starts).singleElement().matches(start -> start.pod().equals("old-0"));
@@ -41,13 +40,14 @@ final class FailuresTest {
     }
 
     private BitSet recovered() {
-        Replica owner = GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst();
-        return owner.details().recovered();
+        return fleet.status().of(fleet.view().replicas().getFirst()).recovered();
     }
 
     @Test
     void aShardIsShownAsRecoveredWhenItsWorkHasSucceededAgain() {
-        fleet.settled(3, 10).getFirst().end(0, new BlockEnd.Failed("no connection"));
+        Pod pod = fleet.settled(3, 10).getFirst();
+        fleet.pass(60);
+        pod.end(0, new BlockEnd.Failed("no connection"));
 
         fleet.pass(3);
         assertThat(recovered().stream()).isEmpty();
@@ -149,7 +149,7 @@ final class FailuresTest {
         assertThat(fleet.shares()).containsExactly(0, 0, shardCount);
 
         pods.forEach(pod -> pod.failing.clear());
-        fleet.pass(180);
+        fleet.pass(310);
         assertThat(fleet.shares()).allMatch(share -> Math.abs(3 * share - shardCount) < 3);
     }
 
@@ -203,7 +203,7 @@ final class FailuresTest {
         assertThat(fleet.running()).isEqualTo(10);
         fleet.pass(3_600);
 
-        assertThat(startedShards()).containsOnly(0).hasSizeLessThan(25);
+        assertThat(startedShards()).containsOnly(0).hasSizeLessThan(35);
     }
 
     @Test
@@ -216,10 +216,10 @@ final class FailuresTest {
         assertThat(fleet.running()).isEqualTo(64);
         fleet.starts.clear();
         fleet.pass(3_600);
-        assertThat(fleet.starts).filteredOn(start -> start.pod().equals("broken")).hasSizeBetween(1, 12);
+        assertThat(fleet.starts).filteredOn(start -> start.pod().equals("broken")).hasSizeBetween(1, 14);
 
         broken.failing.clear();
-        fleet.pass(1_100);
+        fleet.pass(310);
         assertThat(fleet.shares()).containsOnly(16);
     }
 
@@ -238,7 +238,7 @@ final class FailuresTest {
 
         assertThat(IntStream.range(1, fleet.crashes.size())
                 .mapToObj(i -> (int) (fleet.crashes.get(i) - fleet.crashes.get(i - 1)) - 1))
-                .containsExactly(0, 5, 10, 20, 40, 80, 160, 300);
+                .containsExactly(0, 1, 4, 16, 64, 256, 300);
         assertThat(fleet.stateOf(0)).isEqualTo(ShardState.CRASHING);
         assertThat(fleet.running()).isEqualTo(11);
 
@@ -283,16 +283,16 @@ final class FailuresTest {
 
     @Test
     void aReplicaInACrashLoopGetsOneShardAndSaysWhyUntilItHasSurvivedThatShard() {
-        crashTwice(fleet.settled(3, 12).getLast(), 12);
+        Pod looping = crashTwice(fleet.settled(3, 12).getLast(), 12);
 
         fleet.pass(15);
         assertThat(fleet.shares().getLast()).isEqualTo(1);
-        assertThat(fleet.view().replicas().getLast().details().hindrance())
+        assertThat(fleet.statusOf(looping).hindrance())
                 .contains("has died several times");
 
         fleet.pass(20);
         assertThat(fleet.shares()).containsExactly(4, 4, 4);
-        assertThat(fleet.view().replicas().getLast().details().hindrance()).isEmpty();
+        assertThat(fleet.statusOf(looping).hindrance()).isEmpty();
     }
 
     @Test
@@ -395,8 +395,8 @@ final class FailuresTest {
         pods.getLast().refusesWatches = false;
         fleet.pass(3);
 
-        assertThat(fleet.view().replicas()).singleElement()
-                .matches(replica -> replica.held().cardinality() == 4 && replica.details().crashes() == 0);
+        assertThat(fleet.shares()).containsExactly(4);
+        assertThat(fleet.statusOf(pods.getLast()).crashes()).isZero();
     }
 
     @Test

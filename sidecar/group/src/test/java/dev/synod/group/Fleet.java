@@ -183,6 +183,15 @@ final class Fleet {
         nowNanos = endNanos;
     }
 
+    /** The processes that have not died. */
+    List<Pod> pods() {
+        return List.copyOf(pods);
+    }
+
+    boolean isAlive(Pod pod) {
+        return pod.isAlive;
+    }
+
     List<Integer> shares() {
         return pods.stream().filter(pod -> pod.isAlive && pod.ending == null).map(pod -> pod.blocks.size())
                 .toList();

@@ -8,7 +8,7 @@ import dev.synod.group.Fleet.Pod;
 import dev.synod.group.Fleet.Start;
 import dev.synod.group.GroupOwner.Ending;
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Obstacle;
+import dev.synod.group.ReplicaFacts.Obstacle;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
@@ -346,8 +346,8 @@ final class GroupClaimTest {
         fleet.pass(0.2);
 
         assertThat(fleet.shares()).containsExactly(8, 0);
-        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().details().obstacle())
-                .isEqualTo(Obstacle.NO_WATCH);
+        assertThat(GroupReader.read(fleet.state, Fleet.GROUP).replicas().getFirst().record().facts()
+                .obstacle()).isEqualTo(Obstacle.NO_WATCH);
         blind.refusesWatches = false;
         fleet.pass(30);
         assertThat(fleet.shares()).containsExactly(4, 4);

@@ -33,6 +33,7 @@ final class KubePod {
     double longestWork;
     /** The shards whose work has ever failed in it. */
     final BitSet failed = new BitSet();
+    final BitSet failedInProcess = new BitSet();
 
     private final Fleet fleet;
     private final Combination combination;
@@ -100,6 +101,7 @@ final class KubePod {
     }
 
     private void join(BitSet previous) {
+        failedInProcess.clear();
         process = fleet.join(name, combination.settings(previous), standing);
         process.finishSeconds = combination.has(Option.FINISH_WITHIN) ? Combination.FINISH_SECONDS : 0;
     }

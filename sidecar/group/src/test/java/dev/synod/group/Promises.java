@@ -302,6 +302,7 @@ final class Promises {
                 && combination.event() != Event.ISOLATION;
         if (isComparable && !shards.equals(absence.of.shards)) {
             misplaced(absence, "it has returned to " + shards, absence.of.shards.isEmpty()
+                    || absence.of.shards.stream().anyMatch(shard -> story.fleet.status().of(shard).isTrial())
                     || pods().stream().anyMatch(other -> !other.isReady && !other.shards().isEmpty()));
         }
     }
@@ -389,9 +390,9 @@ final class Promises {
         return switch (row.state()) {
             // Nobody can know that an attempt will fail before one has failed there.
             case RUNNING, MOVING -> combination.work().isSlow() && (row.isTrial() || pods().stream()
-                    .anyMatch(pod -> pod.shards().contains(shard) && !pod.failed.get(shard)));
+                    .anyMatch(pod -> pod.shards().contains(shard) && !pod.failedInProcess.get(shard)));
             case RESHARDING, WAITING, PAUSED -> false;
-            case FAILING -> !row.error().isEmpty() && !row.isRecovered();
+            case FAILING -> !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1);
             case CRASHING -> row.crashes() > 0;
             case STUCK -> true;
             case STARTING -> row.reservedMillis() != 0

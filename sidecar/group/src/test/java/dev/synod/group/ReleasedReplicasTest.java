@@ -6,9 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Followed;
-import dev.synod.group.ReplicaDetails.Health;
-import dev.synod.group.ReplicaDetails.Obstacle;
+import dev.synod.group.ReplicaFacts.Obstacle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.BitSet;
@@ -16,8 +14,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** This build reads the records that any release has stored, and writes them as the last release does. */
+/** This build reads the records that any release has stored. */
 final class ReleasedReplicasTest {
     private static final String FIRST_WITH_GROUPS = "4c9633d1";
     private static final String FIRST_WITH_DETAILS = "355fc7c7";
@@ -60,42 +60,33 @@ final class ReleasedReplicasTest {
     }
 
     @Test
-    void aReplicaKeepsItsDetails() throws IOException {
-        assertThat(lines(FIRST_WITH_DETAILS)).map(line -> Objects.requireNonNull(decode(line).details()))
-                .extracting(ReplicaDetails::standing, ReplicaDetails::health,
-                        ReplicaDetails::obstacle, ReplicaDetails::followed)
-                .containsExactly(tuple(Standing.READY, Health.WORKING, Obstacle.NONE, Followed.NONE),
-                        tuple(Standing.NOT_READY, Health.PROVEN, Obstacle.NOT_ASKING,
-                                new Followed(24, 3)),
-                        tuple(Standing.ON_TRIAL, Health.FAILING, Obstacle.NO_MEMORY, Followed.NONE),
-                        tuple(Standing.COPY, Health.WORKING, Obstacle.NO_WATCH, Followed.NONE));
+    void aReplicaKeepsItsStandingAndItsObstacle() throws IOException {
+        assertThat(lines(FIRST_WITH_DETAILS)).map(line -> decode(line).facts())
+                .extracting(ReplicaFacts::standing, ReplicaFacts::obstacle)
+                .containsExactly(tuple(Standing.READY, Obstacle.NONE),
+                        tuple(Standing.NOT_READY, Obstacle.NOT_ASKING),
+                        tuple(Standing.ON_TRIAL, Obstacle.NO_MEMORY), tuple(Standing.COPY, Obstacle.NO_WATCH));
     }
 
     @Test
-    void aReplicaKeepsItsLentAndSuspectShardsAndTheIdentitiesForWhichItWaits() throws IOException {
-        assertThat(Objects.requireNonNull(decode(lines(FIRST_WITH_DETAILS).get(2)).details()))
-                .extracting(ReplicaDetails::limit, it -> shards(it.lent()), it -> shards(it.suspects()),
-                        ReplicaDetails::crashes, ReplicaDetails::returnSeconds, ReplicaDetails::absent)
-                .containsExactly(7, List.of(5, 23), List.of(1, 9), 4, 3_600, List.of(-5, 77));
+    void aReplicaKeepsItsLimitItsCrashingShardsAndItsTimeToReturn() throws IOException {
+        assertThat(decode(lines(FIRST_WITH_DETAILS).get(2)).facts())
+                .extracting(ReplicaFacts::limit, it -> shards(it.crashing()), ReplicaFacts::returnSeconds)
+                .containsExactly(7, List.of(1, 9), 3_600);
+        assertThat(shards(decode(lines(LAST_RELEASE).get(3)).facts().crashing())).contains(1, 23);
     }
 
     @Test
-    void aReplicaKeepsItsDelayedReservedAndRecoveredShardsAndItsTrial() throws IOException {
-        assertThat(lines(LAST_RELEASE)).map(line -> Objects.requireNonNull(decode(line).details()))
-                .extracting(it -> shards(it.delayed()),
-                        it -> it.reserved().stream().map(ReleasedReplicasTest::shards).toList(),
-                        it -> shards(it.recovered()), ReplicaDetails::retry, ReplicaDetails::isInCrashLoop)
-                .containsExactly(tuple(List.of(), List.of(), List.of(), -1, false),
-                        tuple(List.of(), List.of(List.of(0, 11), List.of(4)), List.of(), -1, false),
-                        tuple(List.of(), List.of(), List.of(9), 5, false),
-                        tuple(List.of(1, 23), List.of(), List.of(), -1, true));
+    void aReplicaOfAnEarlierReleaseIsKnownNotToFollowThePlan() throws IOException {
+        assertThat(lines(LAST_RELEASE)).map(line -> decode(line).facts())
+                .allMatch(facts -> facts.report() == null);
     }
 
-    /** During an upgrade, the replicas of one group have agents of two releases. */
-    @Test
-    void aRecordOfTheLastReleaseIsWrittenWithTheSameBytesAndAtMostFurtherFields() throws IOException {
-        // The first record has a flag that is not set, because its member was older.
-        assertThat(lines(LAST_RELEASE).subList(1, 4)).allSatisfy(
-                line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).startsWith(line));
+    /** Replicas of release 0.10.0 plan from the details of each other, which a member passes on. */
+    @ParameterizedTest
+    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS, LAST_RELEASE})
+    void aRecordIsReadWhole(String commit) throws IOException {
+        assertThat(lines(commit)).allSatisfy(
+                line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).isEqualTo(line));
     }
 }

@@ -4,28 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
-import dev.synod.group.ReplicaDetails.Followed;
-import dev.synod.group.ReplicaDetails.Health;
-import dev.synod.group.ReplicaDetails.Obstacle;
-import dev.synod.state.GroupNames;
+import dev.synod.group.ReplicaFacts.Failure;
+import dev.synod.group.ReplicaFacts.Obstacle;
+import dev.synod.group.ReplicaFacts.Report;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 final class ReplicaRecordTest {
-    private static final ReplicaRecord SMALL = new ReplicaRecord(
-            new GroupSettings(64, 3, Bytes.of(new byte[] {'v'}), BitSet.valueOf(new long[] {1})),
-            ReplicaState.SETTLED, BitSet.valueOf(new long[] {2}), "e", BitSet.valueOf(new long[] {4}), null);
-    private static final ReplicaRecord DETAILED = new ReplicaRecord(SMALL.settings(), SMALL.state(),
-            SMALL.failed(), SMALL.error(), SMALL.stuck(),
-            new ReplicaDetails(Standing.ON_TRIAL, Health.WORKING, Obstacle.NO_WATCH, 5,
-                    BitSet.valueOf(new long[] {8}), BitSet.valueOf(new long[] {16}), 6, new Followed(7, 8), 9,
-                    List.of(-1), BitSet.valueOf(new long[] {32}), List.of(BitSet.valueOf(new long[] {64})),
-                    BitSet.valueOf(new long[] {2}), 3, true));
+    private static final ReplicaRecord SMALL =
+            new ReplicaRecord(new GroupSettings(64, 3, Bytes.of(new byte[] {'v'}), bits(1)),
+                    ReplicaState.SETTLED, bits(2), "e", bits(4), Bytes.EMPTY);
+    private static final ReplicaFacts FACTS = new ReplicaFacts(Standing.ON_TRIAL, Obstacle.NO_WATCH, 5, 9,
+            new BitSet(), new Report(-2, 40, true, bits(8), List.of(new Failure(bits(2), "e"))));
+
+    private static BitSet bits(long mask) {
+        return BitSet.valueOf(new long[] {mask});
+    }
 
     @Test
     void theFormatStaysTheSameForReplicasOfOtherReleases() {
@@ -34,26 +31,18 @@ final class ReplicaRecordTest {
     }
 
     @Test
-    void theDetailsFollowTheOtherFieldsWithBothFlagsSet() {
-        assertThat(HexFormat.of().formatHex(DETAILED.encode().array()))
-                .isEqualTo(HexFormat.of().formatHex(SMALL.encode().array())
-                        + "0102010305000000010000000801000000100600000007000000080000000900000001ffffffff"
-                        + "01010000002001010000004001000000020300000001");
-    }
-
-    @Test
-    void theDetailsShowTheBackoffOfTheShardsThatWait() {
-        assertThat(Objects.requireNonNull(DETAILED.details()).backoffNanos())
-                .isEqualTo(Crashes.backoffNanos(5, 6)).isPositive();
-        assertThat(Objects.requireNonNull(DETAILED.details()).shortened().backoffNanos()).isZero();
+    void theReportFollowsTheDetailsThatTheLastReleaseReads() {
+        assertThat(HexFormat.of().formatHex(FACTS.encode().array()))
+                .isEqualTo("010201030500000000000000000000000000000000000000000000000900000000"
+                        + "01000000000000000000ffffffff00" + "feffffff28000000010100000008010100000002010065");
     }
 
     @Test
     void fieldsOfALaterReleaseAreIgnored() {
-        byte[] bytes = DETAILED.encode().array();
+        byte[] bytes = FACTS.encode().array();
 
-        assertThat(ReplicaRecord.decode(Bytes.of(Arrays.copyOf(bytes, bytes.length + 9))))
-                .isEqualTo(DETAILED);
+        assertThat(ReplicaFacts.decode(Bytes.of(Arrays.copyOf(bytes, bytes.length + 9)), 64))
+                .isEqualTo(FACTS);
     }
 
     @Test
@@ -66,40 +55,14 @@ final class ReplicaRecordTest {
     }
 
     @Test
-    void theLargestRecordMayUseTheReserveOfAFullState() {
+    void theLargestRecordWithoutErrorsMayUseTheReserveOfAFullState() {
         var all = new BitSet();
         all.set(0, GroupSettings.SHARDS_MAX);
-        var settings = new GroupSettings(GroupSettings.SHARDS_MAX, GroupSettings.SHARDS_MAX,
+        var settings = new GroupSettings(GroupSettings.SHARDS_MAX, 1,
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), all);
+        var facts = new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0, new BitSet(),
+                new Report(1, 1, false, all, List.of()));
 
-        var details = new ReplicaDetails(Standing.READY, Health.FAILING, Obstacle.NONE, 1, all, all, 1,
-                Followed.NONE, 1, Collections.nCopies(ReplicaDetails.ABSENT_MAX, 1),
-                all, Collections.nCopies(ReplicaDetails.ABSENT_MAX, all), all, 1, true);
-
-        var largest =
-                new ReplicaRecord(settings, ReplicaState.NEW, all, "shard 1023: " + "x".repeat(200), all,
-                        details).fitting();
-
-        assertThat(largest.error()).startsWith("shard 1023: xxx");
-        assertThat(largest.encode().length()).isLessThanOrEqualTo(GroupNames.RECORD_BYTES_MAX);
-    }
-
-    @Test
-    void aRecordThatIsTooLargeShortensItsErrorBeforeItDropsShards() {
-        var all = new BitSet();
-        all.set(0, GroupSettings.SHARDS_MAX);
-        var settings = new GroupSettings(GroupSettings.SHARDS_MAX, 0,
-                Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), new BitSet());
-        var details = new ReplicaDetails(Standing.READY, Health.FAILING, Obstacle.NONE, 0, all,
-                new BitSet(), 0, Followed.NONE, 1, List.of(1),
-                all, List.of(all), new BitSet(), GroupLock.NO_SHARD, false);
-        String error = "shard 1023: " + "x".repeat(240);
-
-        var fitting = new ReplicaRecord(settings, ReplicaState.NEW, all, error, new BitSet(), details)
-                .fitting();
-
-        assertThat(fitting.details()).isEqualTo(details);
-        assertThat(fitting.error()).startsWith("shard 1023: xxx");
-        assertThat(fitting.encode().length()).isEqualTo(GroupNames.RECORD_BYTES_MAX);
+        assertThat(new ReplicaRecord(settings, ReplicaState.NEW, all, "", all, facts.encode()).fits()).isTrue();
     }
 }

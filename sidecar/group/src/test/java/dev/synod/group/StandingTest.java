@@ -3,13 +3,19 @@ package dev.synod.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.bytes.SeededRandom;
 import dev.synod.group.Fleet.Pod;
 import dev.synod.group.GroupOwner.Warning;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards go to the pods that can do their work. */
@@ -174,13 +180,15 @@ final class StandingTest {
     }
 
     @Test
-    void theProbePassesWhenOneShardHasWorkedAndNeverFailsAgain() {
+    void theProbePassesWhenTheWholeShareHasWorkedAndNeverFailsAgain() {
         fleet.settled(2, 12);
         Pod next = unready("new", 12);
 
         assertThat(probe(next, 4)).isNotEmpty();
-        assertThat(probe(next, 4)).isEmpty();
         assertThat(fleet.starts).hasSize(1);
+        assertThat(probe(next, 5)).isEqualTo("3 of its shards have not worked for 5 s yet");
+        assertThat(probe(next, 3)).isEmpty();
+        assertThat(fleet.starts).hasSize(4);
 
         next.failing.set(0, 12);
         next.failAll();
@@ -227,6 +235,56 @@ final class StandingTest {
         fleet.awaitRunning(6);
     }
 
+    /**
+     * Rolls out with {@code maxUnavailable: 0}, as far as the new pods pass the probe. Returns the old pods
+     * that are left.
+     */
+    private List<Pod> rollOut(int replicas, int shardCount, int surge, BitSet broken, SeededRandom random) {
+        fleet.version = "old";
+        List<Pod> old = new ArrayList<>(fleet.settled(replicas, shardCount));
+        List<Pod> waiting = new ArrayList<>();
+        fleet.version = "new";
+        for (int created = 0, second = 0; second < 900 && !old.isEmpty(); second++) {
+            if (created < replicas && waiting.size() < surge) {
+                waiting.add(unready("new-" + created++, shardCount));
+                waiting.getLast().failing.or(broken);
+            }
+            fleet.pass(1);
+            for (Pod passed : waiting.stream().filter(pod -> pod.probe().isEmpty()).toList()) {
+                passed.standing.observe(false, true);
+                fleet.pass(5);
+                old.remove(random.below(old.size())).claim.leave();
+                waiting.remove(passed);
+            }
+        }
+        fleet.pass(200);
+        return old;
+    }
+
+    static Stream<Arguments> brokenShards() {
+        return Stream.of(1, 2, 3, 8).flatMap(replicas -> Stream.of(1, 2, 8).filter(surge -> surge <= replicas)
+                .flatMap(surge -> Stream.of(0, 5, 11).map(shard -> Arguments.of(replicas, surge, shard))));
+    }
+
+    @ParameterizedTest
+    @MethodSource("brokenShards")
+    void anOldPodRemainsForTheOnlyShardThatANewVersionBreaks(int replicas, int surge, int shard) {
+        var broken = new BitSet();
+        broken.set(shard);
+
+        assertThat(rollOut(replicas, 12, surge, broken, new SeededRandom(shard))).isNotEmpty();
+        fleet.awaitRunning(12);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 64", "5, 64", "10, 128"})
+    void aHealthyRolloutWithTheProbeMovesEachShardLessThanTwice(int replicas, int shardCount) {
+        assertThat(rollOut(replicas, shardCount, 1, new BitSet(), new SeededRandom(1))).isEmpty();
+
+        assertThat(fleet.starts).hasSizeLessThan(2 * shardCount);
+        assertThat(fleet.shares()).allMatch(share -> Math.abs(replicas * share - shardCount) < replicas);
+    }
+
     @Test
     void aPodPassesTheProbeWhenTheShardThatHasFailedThereWorksInAnotherTrial() {
         fleet.settled(2, 12);
@@ -235,9 +293,9 @@ final class StandingTest {
         int shard = pod.blocks.firstKey();
         pod.failAll();
 
-        assertThat(probe(pod, 9)).startsWith("its work fails: shard " + shard);
-        assertThat(probe(pod, 15)).isEmpty();
+        assertThat(probe(pod, 5)).startsWith("its work fails: shard " + shard);
         assertThat(pod.blocks).containsOnlyKeys(shard);
+        assertThat(probe(pod, 15)).isEmpty();
     }
 
     @Test

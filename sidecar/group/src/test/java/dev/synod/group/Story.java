@@ -125,6 +125,7 @@ final class Story {
                 pod.kill();
             } else {
                 pod.failed.set(shard);
+                pod.failedInProcess.set(shard);
                 process.end(shard, new BlockEnd.Failed("broken"));
             }
         });
