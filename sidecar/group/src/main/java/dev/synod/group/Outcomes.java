@@ -159,10 +159,11 @@ final class Outcomes {
         if (shard.hasTrouble() && replica.equals(shard.host)) {
             doubt(shard.home, shard, replica);
         }
-        // After a backoff, the shard may just have been repaired.
-        if (shard.hasTrouble() && shard.crashes == 0
+        // A pod that is not ready loses a shard without a trial. After a backoff, it may have been repaired.
+        ReplicaRow last = shard.failedAt;
+        if (shard.hasTrouble() && shard.crashes == 0 && last != null && last.takesShards() && !last.isReady()
                 && shard.sinceMillis - shard.endedMillis < Timing.millis(Timing.PROOF_NANOS)) {
-            doubt(shard.failedAt, shard, replica);
+            doubt(last, shard, replica);
         }
         shard.crashes = 0;
         shard.isRecovered = shard.failures > 0;

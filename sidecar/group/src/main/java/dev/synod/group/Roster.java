@@ -162,7 +162,8 @@ final class Roster {
             }
         }
         for (ShardRow shard : plan.shards) {
-            if (shard.home != null && !shard.home.stays() && !shard.isReserved()) {
+            // The search for the shard that causes crashes must go on.
+            if (shard.isReserved() ? shard.isCrashing() : shard.home != null && !shard.home.stays()) {
                 round.setHome(shard, null);
             }
             if (shard.host != null && (!shard.host.stays() || shard.isPaused)) {

@@ -4,7 +4,6 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +58,8 @@ final class Trials {
             return;
         }
         shards.forEach(this::survey);
-        onTrial.stream().sorted(Comparator.comparingLong(row -> row.joinRevision)).forEach(this::tryReplica);
         failing.stream().filter(shard -> shard.host == null).forEach(shard -> tryShard(shard, hosts));
+        onTrial.stream().sorted(Comparator.comparingLong(row -> row.joinRevision)).forEach(this::tryReplica);
     }
 
     private void survey(ShardRow shard) {
@@ -123,11 +122,7 @@ final class Trials {
 
     private void lendOne(ReplicaRow replica, List<ShardRow> among) {
         BitSet probed = replica.probed == null ? new BitSet() : replica.probed;
-        // If no shard is healthy, a pod can still become ready by showing that one works for it.
-        Predicate<ShardRow> isFair = shard -> !shard.hasTrouble() || replica.asksForTrial()
-                && !workOf(replica).hasGuest && !shard.runsAt(shard.owner) && (replica.homes == 0 || replica.equals(shard.home))
-                && (!shard.isCrashing() || round.isNewVersionFor(shard, replica));
-        among.reversed().stream().filter(shard -> isAvailable(shard, replica) && isFair.test(shard))
+        among.reversed().stream().filter(shard -> isAvailable(shard, replica) && isFair(shard, replica))
                 .max(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.hasTrouble())
                         .thenComparing(shard -> replica.equals(shard.home))
                         .thenComparing(shard -> probed.get(shard.number))
@@ -141,6 +136,17 @@ final class Trials {
                 .ifPresent(shard -> lend(shard, replica));
     }
 
+    /** If no shard is healthy, a pod can still become ready by showing that one works for it. */
+    private boolean isFair(ShardRow shard, ReplicaRow replica) {
+        if (!shard.hasTrouble()) {
+            return true;
+        }
+        boolean mayWork = shard.isCrashing()
+                ? round.isNewVersionFor(shard, replica)
+                : replica.equals(shard.home) || replica.homes == 0 && !replica.failed.get(shard.number);
+        return mayWork && replica.asksForTrial() && !workOf(replica).hasGuest && !shard.runsAt(shard.owner);
+    }
+
     /** Replicas on trial take turns. */
     private boolean isAvailable(ShardRow shard, ReplicaRow replica) {
         ReplicaRow target = shard.target();
@@ -151,7 +157,7 @@ final class Trials {
             return false;
         }
         long turnMillis = TURN_MILLIS + 1_000L * target.report().probeSeconds();
-        return !needsTrial(target) || shard.host == null && (shard.isWaiting || target.homes > 1)
+        return !needsTrial(target) || shard.host == null && (shard.isWaiting || workOf(target).healthyHomes > 1)
                 || round.hasRun(shard, turnMillis);
     }
 

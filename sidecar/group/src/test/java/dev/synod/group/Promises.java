@@ -392,7 +392,7 @@ final class Promises {
             case RUNNING, MOVING -> combination.work().isSlow() && (row.isTrial() || pods().stream()
                     .anyMatch(pod -> pod.shards().contains(shard) && !pod.failedInProcess.get(shard)));
             case RESHARDING, WAITING, PAUSED -> false;
-            case FAILING -> !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1);
+            case FAILING -> !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
             case CRASHING -> row.crashes() > 0;
             case STUCK -> true;
             case STARTING -> row.reservedMillis() != 0
