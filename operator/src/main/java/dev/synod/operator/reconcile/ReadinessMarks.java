@@ -8,15 +8,12 @@ import dev.synod.operator.observe.PodLife;
 import dev.synod.operator.queue.Task;
 import dev.synod.operator.queue.Turns;
 import dev.synod.operator.reconcile.AgentSurvey.User;
-import dev.synod.operator.reconcile.Workloads.Place;
 import dev.synod.operator.reconcile.Workloads.Workload;
 import dev.synod.spec.inject.PodFilesVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +28,6 @@ final class ReadinessMarks {
             the pod has left its workload, so it hands its leaderships, jobs and shards to the pods that \
             remain there. To undo that, give it the labels that the workload selects""";
     private static final String RETURNED = "the pod is in its workload again, so it takes work again";
-    private static final String ALONE =
-            "no pod remains in the workload that this pod has left, so it takes work again";
 
     /** The value of the annotation. */
     enum Mark {
@@ -86,7 +81,7 @@ final class ReadinessMarks {
         Workload left = before != null && before.isOrphan() ? before.workload() : null;
         Workload leaves = after != null && after.isOrphan() ? after.workload() : null;
         if (left != null && !left.equals(leaves)) {
-            workloads.remove(left, key);
+            workloads.remove(left, key, after != null && left.equals(after.workload()), Instant.now());
         }
         if (leaves != null && !leaves.equals(left)) {
             workloads.add(leaves, key, Instant.now());
@@ -111,15 +106,14 @@ final class ReadinessMarks {
     }
 
     private Task.Outcome decide(Workload workload) {
-        boolean isComplete = pods.isComplete(workload.namespace());
-        List<Place> remaining = pods.all().values().stream()
-                .filter(pod -> pod.namespace().equals(workload.namespace()) && !pod.isOrphan()
-                        && workload.equals(pod.workload()))
-                .map(User::place).filter(Objects::nonNull).toList();
-        Workloads.Decision decision = workloads.decide(workload, remaining, isComplete, Instant.now());
-        decision.changed().forEach(pod -> turns.changed(new PodTurn(this, pod)));
-        Duration again = decision.again();
-        return again == null ? new Task.Outcome.Done() : new Task.Outcome.Again(again);
+        Instant now = Instant.now();
+        boolean hasReadyPod = pods.all().values().stream()
+                .anyMatch(pod -> pod.namespace().equals(workload.namespace()) && pod.isReady()
+                        && !pod.isOrphan() && workload.equals(pod.workload()));
+        workloads.decide(workload, hasReadyPod, now).forEach(pod -> turns.changed(new PodTurn(this, pod)));
+        return workloads.isChanging(workload, now)
+                ? new Task.Outcome.Again(Workloads.QUIET)
+                : new Task.Outcome.Done();
     }
 
     private @Nullable Mark wanted(User pod) {
@@ -127,12 +121,9 @@ final class ReadinessMarks {
             return null;
         }
         Workload workload = pod.workload();
-        boolean handsOver = pod.isOrphan() && workload != null && switch (workloads.verdict(workload)) {
-            case AS_BEFORE -> pod.mark() == Mark.LEFT_WORKLOAD;
-            case HAND_OVER -> true;
-            case WORK -> false;
-        };
-        if (handsOver) {
+        // The mark stays until the pod is adopted, so that it does not wake up when the others are stopped.
+        if (pod.isOrphan() && workload != null
+                && (pod.mark() == Mark.LEFT_WORKLOAD || workloads.handsOver(workload))) {
             return Mark.LEFT_WORKLOAD;
         }
         return pod.isReady() ? Mark.NONE : Mark.NOT_READY;
@@ -152,7 +143,7 @@ final class ReadinessMarks {
         if (wanted == Mark.LEFT_WORKLOAD) {
             events.normal(pod.reference(), "LeftWorkload", ACTION, LEFT);
         } else if (pod.mark() == Mark.LEFT_WORKLOAD) {
-            events.normal(pod.reference(), "TakesWork", ACTION, pod.isOrphan() ? ALONE : RETURNED);
+            events.normal(pod.reference(), "TakesWork", ACTION, RETURNED);
         }
         return new Task.Outcome.Done();
     }

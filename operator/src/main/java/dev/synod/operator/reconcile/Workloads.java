@@ -6,7 +6,6 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,19 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the orphans of a workload hand their work over. An orphan is a pod that its controller has
  * released, as after {@code kubectl label pod NAME app-}.
  *
- * <ol>
- *   <li>Orphans hand over when a pod that remains in their workload is ready, or has run for a minute,
- *   because its readiness may wait for their work.
- *   <li>They take work again when no pod remains. In between, nothing changes, so that work does not follow
- *   each change of readiness.
- * </ol>
+ * <p>Orphans hand over when a pod that remains in their workload is ready. Controllers release and adopt pods
+ * one by one, so nothing is decided while that may go on.
  *
  * <p>It remembers only the workloads that have orphans, and reads nothing but pods. Thread-safe.
  */
 final class Workloads {
     /** With {@code --cascade=orphan}, pods are released one by one, and the first must not hand over. */
     static final Duration QUIET = Duration.ofSeconds(1);
-    static final Duration READINESS_WAIT = Duration.ofMinutes(1);
+    /** The first pod that is adopted looks like one that has remained. Nothing is urgent then. */
+    static final Duration QUIET_AFTER_ADOPTION = Duration.ofSeconds(30);
 
     /** The end of the name of a ReplicaSet. Kubernetes writes the ten digits of a hash with these letters. */
     private static final Pattern TEMPLATE_HASH = Pattern.compile("-[4-9bcdf]{5,10}-$");
@@ -53,12 +49,8 @@ final class Workloads {
      */
     record Workload(String namespace, String source, String prefix) {}
 
-    /**
-     * The place of a pod in a Deployment, a StatefulSet or a DaemonSet.
-     *
-     * @param takesOver from when it can take the work of orphans; null while it does not run
-     */
-    record Place(String prefix, boolean isOrphan, @Nullable Instant takesOver) {
+    /** The place of a pod in a Deployment, a StatefulSet or a DaemonSet. */
+    record Place(String prefix, boolean isOrphan) {
         /** Null for other pods. An orphan has lost its owner, but has kept the name that it got from it. */
         static @Nullable Place of(Pod pod) {
             ObjectMeta meta = pod.getMetadata();
@@ -69,10 +61,8 @@ final class Workloads {
                 return null;
             }
             String prefix = hasRevision ? generated : hash.replaceFirst("-*-");
-            return new Place(prefix.intern(),
-                    meta.getOwnerReferences().stream()
-                            .noneMatch(it -> Boolean.TRUE.equals(it.getController())),
-                    takesOver(pod));
+            return new Place(prefix.intern(), meta.getOwnerReferences().stream()
+                    .noneMatch(it -> Boolean.TRUE.equals(it.getController())));
         }
 
         /** Velero restores pods without this field, so it is then derived from the name. Empty for none. */
@@ -85,55 +75,36 @@ final class Workloads {
             Matcher end = (hasOrdinal ? ORDINAL : RANDOM_END).matcher(name);
             return end.find() ? name.substring(0, end.start()) : "";
         }
-
-        private static @Nullable Instant takesOver(Pod pod) {
-            if (PodLife.isReady(pod)) {
-                return Instant.EPOCH;
-            }
-            if (pod.getStatus() == null || !"Running".equals(pod.getStatus().getPhase())) {
-                return null;
-            }
-            try {
-                return Instant.parse(Objects.requireNonNullElse(pod.getStatus().getStartTime(), ""))
-                        .plus(READINESS_WAIT);
-            } catch (DateTimeParseException e) {
-                return null; // only its readiness counts then
-            }
-        }
     }
-
-    /** What the orphans of a workload do. */
-    enum Verdict {
-        AS_BEFORE, HAND_OVER, WORK
-    }
-
-    /**
-     * The result of {@link #decide}.
-     *
-     * @param changed the orphans whose verdict has changed
-     * @param again when to decide again, even if no pod changes; null for never
-     */
-    record Decision(List<Key> changed, @Nullable Duration again) {}
 
     private static final class Orphans {
         final Set<Key> pods = new HashSet<>();
-        Verdict verdict = Verdict.AS_BEFORE;
+        boolean handOver;
         Instant quietFrom = Instant.EPOCH;
+
+        void waitUntil(Instant end) {
+            handOver = false;
+            quietFrom = end.isAfter(quietFrom) ? end : quietFrom;
+        }
     }
 
     /** Notes a pod that has become an orphan. */
     synchronized void add(Workload workload, Key pod, Instant now) {
         Orphans known = orphans.computeIfAbsent(workload, _ -> new Orphans());
         known.pods.add(pod);
-        known.verdict = Verdict.AS_BEFORE;
-        known.quietFrom = now.plus(QUIET);
+        known.waitUntil(now.plus(QUIET));
     }
 
     /** Forgets an orphan that was adopted, or has ended. */
-    synchronized void remove(Workload workload, Key pod) {
+    synchronized void remove(Workload workload, Key pod, boolean isAdopted, Instant now) {
         Orphans known = orphans.get(workload);
-        if (known != null && known.pods.remove(pod) && known.pods.isEmpty()) {
+        if (known == null || !known.pods.remove(pod)) {
+            return;
+        }
+        if (known.pods.isEmpty()) {
             orphans.remove(workload);
+        } else if (isAdopted) {
+            known.waitUntil(now.plus(QUIET_AFTER_ADOPTION));
         }
     }
 
@@ -141,45 +112,29 @@ final class Workloads {
         return orphans.containsKey(workload);
     }
 
-    synchronized Verdict verdict(Workload workload) {
+    /** Whether its controller may still be releasing or adopting pods. */
+    synchronized boolean isChanging(Workload workload, Instant now) {
         Orphans known = orphans.get(workload);
-        return known == null ? Verdict.AS_BEFORE : known.verdict;
+        return known != null && now.isBefore(known.quietFrom);
+    }
+
+    synchronized boolean handsOver(Workload workload) {
+        Orphans known = orphans.get(workload);
+        return known != null && known.handOver;
     }
 
     /**
-     * Decides about the orphans of a workload.
+     * Decides about the orphans of a workload, and returns those that have to hand over from now on.
      *
-     * @param remaining its other pods
-     * @param isComplete false if the cache may lack some
+     * @param hasReadyPod whether a pod that remains in the workload is ready
      */
-    synchronized Decision decide(Workload workload, List<Place> remaining, boolean isComplete, Instant now) {
+    synchronized List<Key> decide(Workload workload, boolean hasReadyPod, Instant now) {
         Orphans known = orphans.get(workload);
         if (known == null) {
-            return new Decision(List.of(), null);
+            return List.of();
         }
-        if (now.isBefore(known.quietFrom)) {
-            return new Decision(List.of(), QUIET);
-        }
-        Instant first = remaining.stream().map(Place::takesOver).filter(Objects::nonNull)
-                .min(Instant::compareTo).orElse(null);
-        if (first != null) {
-            return now.isBefore(first)
-                    ? new Decision(List.of(), Duration.between(now, min(first, now.plus(READINESS_WAIT))))
-                    : change(known, Verdict.HAND_OVER);
-        }
-        if (!isComplete) {
-            return new Decision(List.of(), QUIET.multipliedBy(5));
-        }
-        return remaining.isEmpty() ? change(known, Verdict.WORK) : new Decision(List.of(), null);
-    }
-
-    private static Instant min(Instant one, Instant other) {
-        return one.isBefore(other) ? one : other;
-    }
-
-    private static Decision change(Orphans known, Verdict verdict) {
-        boolean isNew = known.verdict != verdict;
-        known.verdict = verdict;
-        return new Decision(isNew ? List.copyOf(known.pods) : List.of(), null);
+        boolean before = known.handOver;
+        known.handOver = hasReadyPod && !isChanging(workload, now);
+        return known.handOver && !before ? List.copyOf(known.pods) : List.of();
     }
 }

@@ -99,7 +99,7 @@ final class ReadinessMarksOnApiServerTest {
     }
 
     @Test
-    void aPodThatHasLeftItsWorkloadHasTheMarkWhileAnotherPodRemainsThere() {
+    void aPodThatHasLeftItsWorkloadHasTheMarkUntilItIsAdopted() {
         api.kubectlSucceeds("", "create", "namespace", namespace);
         try (KubernetesClient client = new KubernetesClientBuilder().build()) {
             var scope = new Watched.Scope(client, Set.of(namespace), new SimpleMeterRegistry());
@@ -114,14 +114,16 @@ final class ReadinessMarksOnApiServerTest {
 
                 setOwners("isolated", "null");
                 awaitMark(client, PodFilesVolume.LEFT_WORKLOAD, "has left its workload");
+
+                setOwners("newer", "null");
+                await().atMost(SOON).during(Workloads.QUIET.multipliedBy(3))
+                        .until(() -> isMarked(client, "isolated") && !isMarked(client, "newer"));
+
+                // The adopted pod is ready, but the other orphan may be adopted next.
                 setOwners("isolated", OWNER);
                 awaitMark(client, "", "is in its workload again");
-                setOwners("isolated", "null");
-                awaitMark(client, PodFilesVolume.LEFT_WORKLOAD, "has left its workload");
-                setOwners("newer", "null");
-                awaitMark(client, "", "no pod remains");
-
-                assertThat(isMarked(client, "newer")).isFalse();
+                await().atMost(SOON).during(Workloads.QUIET.multipliedBy(3))
+                        .until(() -> !isMarked(client, "newer"));
                 assertThat(isMarked(client, "bare")).isFalse();
             } finally {
                 client.pods().inNamespace(namespace).withGracePeriod(0).delete();

@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.api.Key;
 import dev.synod.operator.reconcile.Workloads.Place;
-import dev.synod.operator.reconcile.Workloads.Verdict;
 import dev.synod.operator.reconcile.Workloads.Workload;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.Serialization;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,27 +16,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class WorkloadsTest {
     private static final Workload WEB = new Workload("shop", "shared", "web-*-");
     private static final Key ORPHAN = new Key("shop", "web-5d9c7b6f84-x2x2x");
+    private static final Key SECOND = new Key("shop", "web-5d9c7b6f84-z4z4z");
     private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
-    private static final Place READY = remaining("conditions: [{type: Ready, status: 'True'}]");
-    private static final Place RUNNING = remaining("phase: Running, startTime: '%s'".formatted(START));
-    private static final Place PENDING = remaining("phase: Pending, startTime: '%s'".formatted(START));
 
     private final Workloads workloads = new Workloads();
 
-    private static @Nullable Place place(String metadata, String status) {
-        return Place.of(
-                Serialization.unmarshal("metadata: {%s}\nstatus: {%s}".formatted(metadata, status),
-                        Pod.class));
+    private static @Nullable Place place(String metadata) {
+        return Place.of(Serialization.unmarshal("metadata: {%s}".formatted(metadata), Pod.class));
     }
 
-    private static Place remaining(String status) {
-        return Objects.requireNonNull(
-                place("generateName: web-5d9c7b6f84-, ownerReferences: [{controller: true}]", status));
-    }
-
-    private Verdict after(int seconds, Place... remaining) {
-        workloads.decide(WEB, List.of(remaining), true, START.plusSeconds(seconds));
-        return workloads.verdict(WEB);
+    private boolean handsOverAfter(int seconds, boolean hasReadyPod) {
+        workloads.decide(WEB, hasReadyPod, START.plusSeconds(seconds));
+        return workloads.handsOver(WEB);
     }
 
     @ParameterizedTest
@@ -56,7 +43,7 @@ final class WorkloadsTest {
             generateName: web-5d9c7b6f84-, deletionTimestamp: "2030-01-01T00:00:00Z"    | none
             """)
     void aPodBelongsToTheWorkloadThatGaveItsName(String metadata, String expected) {
-        Place place = place(metadata, "");
+        Place place = place(metadata);
 
         assertThat(place == null ? "none" : place.prefix() + (place.isOrphan() ? " orphan" : " remains"))
                 .isEqualTo(expected);
@@ -74,56 +61,60 @@ final class WorkloadsTest {
             """)
     void aRestoredPodWithoutGenerateNameIsRecognisedByItsName(String name, @Nullable String labels,
             @Nullable String prefix) {
-        Place place = place("name: %s, labels: {%s}".formatted(name, labels == null ? "" : labels), "");
+        Place place = place("name: %s, labels: {%s}".formatted(name, labels == null ? "" : labels));
 
         assertThat(place == null ? null : place.prefix()).isEqualTo(prefix);
     }
 
     @Test
-    void anOrphanHandsOverToAReadyPodAndTakesWorkAgainOnlyWhenNoneRemains() {
+    void anOrphanHandsOverOnlyToAReadyPod() {
         workloads.add(WEB, ORPHAN, START);
 
-        assertThat(after(1, PENDING)).isEqualTo(Verdict.AS_BEFORE);
-        assertThat(after(2, PENDING, READY)).isEqualTo(Verdict.HAND_OVER);
-        assertThat(after(3, PENDING)).isEqualTo(Verdict.HAND_OVER);
-        assertThat(after(4)).isEqualTo(Verdict.WORK);
-        assertThat(after(500, PENDING)).isEqualTo(Verdict.WORK);
-    }
-
-    @Test
-    void aPodWhoseReadinessMayWaitForWorkGetsItAfterAMinute() {
-        workloads.add(WEB, ORPHAN, START);
-
-        assertThat(workloads.decide(WEB, List.of(RUNNING), true, START.plusSeconds(20)))
-                .isEqualTo(new Workloads.Decision(List.of(), Duration.ofSeconds(40)));
-        assertThat(workloads.decide(WEB, List.of(RUNNING), true, START.plusSeconds(60)))
-                .isEqualTo(new Workloads.Decision(List.of(ORPHAN), null));
+        assertThat(handsOverAfter(1, false)).isFalse();
+        assertThat(handsOverAfter(3_600, false)).isFalse();
+        assertThat(workloads.decide(WEB, true, START.plusSeconds(3_601))).containsExactly(ORPHAN);
+        assertThat(workloads.handsOver(WEB)).isTrue();
     }
 
     @Test
     void podsThatAreReleasedOneAfterTheOtherKeepWorking() {
         workloads.add(WEB, ORPHAN, START);
-        assertThat(after(0, READY, READY)).isEqualTo(Verdict.AS_BEFORE);
-        workloads.add(WEB, new Key("shop", "second"), START.plusMillis(900));
-        assertThat(after(1, READY)).isEqualTo(Verdict.AS_BEFORE);
+        assertThat(handsOverAfter(0, true)).isFalse();
+        workloads.add(WEB, SECOND, START.plusMillis(900));
+        assertThat(handsOverAfter(1, true)).isFalse();
         workloads.add(WEB, new Key("shop", "third"), START.plusMillis(1_800));
 
-        assertThat(after(3)).isEqualTo(Verdict.WORK);
+        assertThat(handsOverAfter(3, false)).isFalse();
     }
 
     @Test
-    void anIncompleteCacheDoesNotShowThatNoPodRemains() {
+    void anOrphanKeepsWorkingWhileOthersAreAdopted() {
         workloads.add(WEB, ORPHAN, START);
+        workloads.add(WEB, SECOND, START);
 
-        assertThat(workloads.decide(WEB, List.of(), false, START.plusSeconds(9)).again()).isNotNull();
-        assertThat(workloads.verdict(WEB)).isEqualTo(Verdict.AS_BEFORE);
+        workloads.remove(WEB, SECOND, true, START.plusSeconds(100));
+        workloads.add(WEB, new Key("shop", "third"), START.plusSeconds(101));
+
+        assertThat(handsOverAfter(129, true)).isFalse();
+        assertThat(workloads.isChanging(WEB, START.plusSeconds(129))).isTrue();
+        assertThat(handsOverAfter(130, true)).as("an orphan that nobody has adopted").isTrue();
+    }
+
+    @Test
+    void theEndOfAnOrphanDoesNotDelayAnother() {
+        workloads.add(WEB, ORPHAN, START);
+        workloads.add(WEB, SECOND, START);
+
+        workloads.remove(WEB, SECOND, false, START);
+
+        assertThat(handsOverAfter(1, true)).isTrue();
     }
 
     @Test
     void aWorkloadWithoutOrphansIsForgotten() {
         workloads.add(WEB, ORPHAN, START);
 
-        workloads.remove(WEB, ORPHAN);
+        workloads.remove(WEB, ORPHAN, true, START);
 
         assertThat(workloads.hasOrphans(WEB)).isFalse();
     }

@@ -70,8 +70,8 @@ public final class PodStanding {
     }
 
     /**
-     * Takes whether the pod has left its workload while other pods remain there. Such a pod has the standing
-     * of a copy: it hands all its work over, and takes none.
+     * Takes whether the pod has left its workload, and another pod could take over. Such a pod has the
+     * standing of a copy: it hands all its work over, and takes none.
      */
     public void leftWorkload(boolean hasLeft) {
         hasLeftWorkload = hasLeft;

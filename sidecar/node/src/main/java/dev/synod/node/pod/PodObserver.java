@@ -88,7 +88,7 @@ public final class PodObserver {
         if (current.hasLeftWorkload() && !files.hasLeftWorkload()) {
             LOG.warn(LEFT_WORKLOAD);
         } else if (files.hasLeftWorkload() && !current.hasLeftWorkload()) {
-            LOG.info("this pod takes work again: it is back in its workload, or no other pod remains there");
+            LOG.info("this pod takes work again, because it is no longer marked as having left its workload");
         }
         var _ = Uncaught.after(loop, 0, () -> {
             api.standing().observe(current.isCopy(), current.isReady());

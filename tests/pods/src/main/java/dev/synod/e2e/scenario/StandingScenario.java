@@ -155,8 +155,8 @@ final class StandingScenario extends InstalledScenario {
                 .startsWith("web-").doesNotContain(web);
 
         type(KUBECTL + "scale deployment/orders --replicas=0");
-        awaitSuccess(SHOW + " | grep -E '^%s +\\w+ +4 '".formatted(orders));
-        awaitSuccess(KUBECTL + "events --for pod/%s | grep TakesWork".formatted(orders));
+        awaitSuccess(SHOW + " | grep -E '^no-capacity +0-3 '");
+        assertThat(type(KUBECTL + "events --for pod/" + orders)).doesNotContain("TakesWork");
 
         type(KUBECTL + "scale deployment/orders --replicas=2");
         type(KUBECTL + "delete pod " + String.join(" ", isolated));
