@@ -92,6 +92,15 @@ spec:
               - path: not-ready
                 fieldRef:
                   fieldPath: metadata.annotations['synod.dev/not-ready']
+              - path: pod-template-hash
+                fieldRef:
+                  fieldPath: metadata.labels['pod-template-hash']
+              - path: controller-revision-hash
+                fieldRef:
+                  fieldPath: metadata.labels['controller-revision-hash']
+              - path: rollouts-pod-template-hash
+                fieldRef:
+                  fieldPath: metadata.labels['rollouts-pod-template-hash']
       containers:
         - name: app
           image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application

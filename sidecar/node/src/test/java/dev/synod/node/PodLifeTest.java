@@ -70,7 +70,7 @@ final class PodLifeTest {
         private AgentNode agent;
 
         Pod(String name, Standing standing, Kind kind) throws Exception {
-            files = Files.createDirectory(folder.resolve(name));
+            files = Files.createDirectories(folder.resolve(name));
             write(standing);
             agent = startAgent();
             client = new HoldLines(agent.ports().ofHttp()).open(name);
@@ -128,6 +128,11 @@ final class PodLifeTest {
             return granted.stream().filter(id -> id < REPLICA).toList();
         }
 
+        String version() {
+            return CompletableFuture.supplyAsync(agent.api().common().standing()::version, agent.loop())
+                    .join();
+        }
+
         /** What the agent logs while the probe fails. */
         String problemOfWork() {
             return CompletableFuture.supplyAsync(
@@ -167,6 +172,22 @@ final class PodLifeTest {
     private List<GroupReplica> replicas() {
         return GroupServiceGrpc.newBlockingStub(member.channel)
                 .getGroup(GetGroupRequest.newBuilder().setName("g").build()).getGroup().getReplicasList();
+    }
+
+    @Test
+    void aPodKeepsTheVersionThatItsLabelsShowedAtItsStart() throws Exception {
+        Path files = Files.createDirectory(folder.resolve("labelled"));
+        Files.writeString(files.resolve("pod-template-hash"), "5d9c7b6f84");
+        Files.writeString(files.resolve("controller-revision-hash"), "");
+        Files.writeString(files.resolve("rollouts-pod-template-hash"), "67f9b8cd5");
+        Pod labelled = new Pod("labelled", Standing.READY, Kind.SHARD);
+        assertThat(labelled.version()).isEqualTo("5d9c7b6f84/67f9b8cd5");
+
+        Files.writeString(files.resolve("pod-template-hash"), "");
+        labelled.become(Standing.COPY);
+
+        assertThat(labelled.version()).isEqualTo("5d9c7b6f84/67f9b8cd5");
+        assertThat(new Pod("bare", Standing.READY, Kind.SHARD).version()).isEmpty();
     }
 
     @ParameterizedTest

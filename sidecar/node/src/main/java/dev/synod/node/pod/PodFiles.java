@@ -4,6 +4,7 @@ import dev.synod.spec.inject.PodFilesVolume;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.StringJoiner;
 
 /**
  * What the downward API shows of this pod. Only users who may change the pod can change it, whereas every pod
@@ -28,6 +29,18 @@ public record PodFiles(boolean isCopy, String handover, boolean isReady, boolean
         return new PodFiles(isCopy, optional(folder.resolve("handover")), mark.isEmpty(),
                 mark.equals(PodFilesVolume.LEFT_WORKLOAD),
                 !optional(folder.resolve("leader")).isBlank());
+    }
+
+    /** The version of the pod's template; empty if no label shows one. */
+    static String readVersion(Path folder) throws IOException {
+        var version = new StringJoiner("/");
+        for (String label : PodFilesVolume.VERSION_LABELS) {
+            String value = optional(folder.resolve(label)).strip();
+            if (!value.isEmpty()) {
+                version.add(value);
+            }
+        }
+        return version.toString();
     }
 
     /** Pods without a gate and manifests of earlier releases lack some files. */

@@ -49,6 +49,9 @@ public final class PodObserver {
             return observer;
         }
         try {
+            // Read only once: the pod stays the same version when somebody removes its labels.
+            String version = PodFiles.readVersion(folder);
+            loop.execute(() -> api.standing().observeVersion(version));
             observer.saw(PodFiles.read(folder));
         } catch (IOException e) {
             throw new StartException(ExitCode.CONFIGURATION,

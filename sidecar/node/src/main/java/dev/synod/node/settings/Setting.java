@@ -79,7 +79,7 @@ public enum Setting {
     POD_FILES(new Kind.File(), null, """
             folder in which the downward API shows the labels `candidate`, `agent-of` and `leader` and the \
             annotations `handover` and `not-ready` of synod.dev. If one of the first two is empty, the pod \
-            of an agent is a copy, and gets no work"""),
+            of an agent is a copy, and gets no work. Files such as `pod-template-hash` show its version"""),
     POD_GRACE(new Kind.Span(0, 3_600_000), "0s",
             "grace period of this pod, within which a stopping route waits for the leader's label to move"),
     LEADER_PORT(new Kind.PortList(LeaderPorts.COUNT_MAX), null, """

@@ -14,6 +14,12 @@ public final class PodFilesVolume {
     public static final String LEFT_WORKLOAD = "left-workload";
     /** With a gate, the file that shows the label {@link AgentPod#AGENT_OF}. */
     public static final String AGENT_OF_FILE = "agent-of";
+    /**
+     * The labels by which Deployments, StatefulSets, DaemonSets and Argo Rollouts tell the versions of their
+     * pods apart. Each is shown in a file of the same name.
+     */
+    public static final List<String> VERSION_LABELS =
+            List.of("pod-template-hash", "controller-revision-hash", "rollouts-pod-template-hash");
 
     private static final String VARIABLE = "SYNOD_POD_FILES";
     private static final String FOLDER = "/etc/synod/pod";
@@ -36,6 +42,7 @@ public final class PodFilesVolume {
             files.add(file("handover", "annotations", LeaderInjection.HANDOVER));
         }
         files.add(file(NOT_READY_FILE, "annotations", NOT_READY));
+        VERSION_LABELS.forEach(label -> files.add(file(label, "labels", label)));
         Fields.put(Fields.createdList(agent, "env"), Fields.of("name", VARIABLE, "value", FOLDER));
         Fields.put(Fields.createdList(agent, "volumeMounts"),
                 Fields.of("name", NAME, "mountPath", FOLDER, "readOnly", true));

@@ -138,6 +138,15 @@ final class LeaderInjectionTest {
     }
 
     @Test
+    void everyAgentSeesTheVersionOfItsPod() throws InjectionException {
+        inject(AGENT);
+
+        assertThat(Fields.named(Fields.list(pod.get("spec"), "volumes"), PodFilesVolume.NAME)).asString()
+                .contains("labels['pod-template-hash']", "labels['controller-revision-hash']",
+                        "labels['rollouts-pod-template-hash']");
+    }
+
+    @Test
     void aPodWithoutAGateKeepsItsOwnVolumeOfTheSameName() throws InjectionException {
         Map<String, Object> own = Fields.of("name", PodFilesVolume.NAME, "emptyDir", Fields.of());
         Fields.createdList(Fields.object(pod, "spec"), "volumes").add(own);
