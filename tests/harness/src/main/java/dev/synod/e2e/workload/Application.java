@@ -79,9 +79,13 @@ public final class Application {
         work("kept-lock", client, new LockWork(journal, stopping, LockWork.Locks.KEPT, 1), Long.MAX_VALUE);
     }
 
-    /** Joins a group with this number of shards, and holds each shard that it gets. */
-    public void shareShards(Supplier<Coordination.Builder> client, int shards) {
-        work("shards", client, new ShardWork(journal, shards), Long.MAX_VALUE);
+    /**
+     * Joins a group with this number of shards, and holds each shard that it gets.
+     *
+     * @param broken the work of the shards below this number fails at once
+     */
+    public void shareShards(Supplier<Coordination.Builder> client, int shards, int broken) {
+        work("shards", client, new ShardWork(journal, shards, broken), Long.MAX_VALUE);
     }
 
     private void work(String job, Supplier<Coordination.Builder> client, Work work, long turns) {

@@ -16,10 +16,12 @@ final class ShardWork implements Work {
     private final Journal journal;
     private final Journalled journalled;
     private final int shards;
+    private final int broken;
 
-    ShardWork(Journal journal, int shards) {
+    ShardWork(Journal journal, int shards, int broken) {
         this.journal = journal;
         this.shards = shards;
+        this.broken = broken;
         journalled = new Journalled(journal);
     }
 
@@ -35,6 +37,9 @@ final class ShardWork implements Work {
     }
 
     private void hold(Coordination coordination, Shard shard) throws InterruptedException {
+        if (shard.number() < broken) {
+            throw new IllegalStateException("this version cannot run the shard");
+        }
         String name = "shard/" + shard.number();
         long token = shard.fencingToken().value();
         long operation = journalled.acquiring(name);

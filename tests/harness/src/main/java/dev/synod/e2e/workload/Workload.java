@@ -19,7 +19,8 @@ import java.util.Map;
  * operations on values per second (1 to 500, default 5; operations on locks and elections are not included),
  * {@code SYNOD_WORKLOAD_SECONDS}, the running time (default: until SIGTERM), and {@code SYNOD_WORKLOAD_KEEP}:
  * if it is {@code true}, the workload also keeps a lock. With {@code SYNOD_WORKLOAD_SHARDS}, it joins a group
- * with this number of shards instead of using values, locks and an election.
+ * with this number of shards instead of using values, locks and an election. The work of the first
+ * {@code SYNOD_WORKLOAD_BROKEN_SHARDS} shards then fails.
  */
 public final class Workload {
     /** The exit status after a signal before the first line, as for a JVM without a shutdown hook. */
@@ -37,10 +38,12 @@ public final class Workload {
         int rate;
         int seconds;
         int shards;
+        int broken;
         try {
             rate = number(environment, "SYNOD_WORKLOAD_RATE", 5, 500);
             seconds = number(environment, "SYNOD_WORKLOAD_SECONDS", Integer.MAX_VALUE, Integer.MAX_VALUE);
             shards = number(environment, "SYNOD_WORKLOAD_SHARDS", 0, 1_024);
+            broken = number(environment, "SYNOD_WORKLOAD_BROKEN_SHARDS", 0, 1_024);
         } catch (IllegalArgumentException wrong) {
             System.err.println("workload: " + wrong.getMessage());
             System.exit(USAGE);
@@ -60,7 +63,7 @@ public final class Workload {
             if (shards == 0) {
                 application.useJavaClient(Coordination::builder);
             } else {
-                application.shareShards(Coordination::builder, shards);
+                application.shareShards(Coordination::builder, shards, broken);
             }
             if (Boolean.parseBoolean(environment.get("SYNOD_WORKLOAD_KEEP"))) {
                 application.keepALock(Coordination::builder);

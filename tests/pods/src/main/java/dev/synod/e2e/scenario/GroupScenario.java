@@ -18,11 +18,15 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
@@ -31,6 +35,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @Tag(Scenario.LONG)
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class GroupScenario extends InstalledScenario {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int SHARDS = 64;
@@ -38,6 +43,10 @@ final class GroupScenario extends InstalledScenario {
     private static final String KUBECTL = "kubectl -n " + PLATFORM + " ";
     /** Two replicas must be on different nodes, so that one survives the power cut. */
     private static final String POD = AddedNodes.PLACEMENT + AddedNodes.spread("workload");
+    private static final String GUARDED_ROLLOUTS = """
+            patch -p '{"spec": {"strategy": {"rollingUpdate": {"maxUnavailable": 0, "maxSurge": 1}}, \
+            "template": {"spec": {"containers": [{"name": "app", "readinessProbe": \
+            {"httpGet": {"path": "/healthz/work", "port": 7403}, "periodSeconds": 2}}]}}}}'""";
 
     private AddedNodes nodes;
     /** Kubernetes needs most of a minute to notice that this node has no power. */
@@ -62,10 +71,36 @@ final class GroupScenario extends InstalledScenario {
     }
 
     @Test
+    @Order(1)
+    void aVersionThatBreaksOneOfFourShardsDoesNotReplaceTheLastOldPod() {
+        shared().applyWorkload(PLATFORM, Workloads.group("orders", 2, 4, shared().name(), POD));
+        try {
+            change(GUARDED_ROLLOUTS);
+            awaitEvenShares(2, 4);
+            Set<String> old = replicaNodes().keySet();
+
+            type(KUBECTL + "set env deployment/orders -c app SYNOD_WORKLOAD_BROKEN_SHARDS=1");
+
+            String logs = KUBECTL + "logs -l app=workload -c synod --tail=-1 --ignore-errors";
+            Waiting.until("a new pod to fail its probe", PATIENCE,
+                    () -> run(logs).out().contains("its work fails: shard 0"), () -> run(logs).out());
+            // Meanwhile the shard is tried again, and the new pod must not pass with its other shards.
+            assertThat(run(KUBECTL + "rollout status deployment/orders --timeout=90s").status()).isNotZero();
+            assertThat(replicaNodes().keySet()).hasSize(2).containsAnyElementsOf(old);
+            awaitRunningShards(4); // only an old pod can run the first one
+        } finally {
+            type(KUBECTL + "delete deployment orders --cascade=foreground");
+        }
+    }
+
+    /** It is the last test, because its node stays without power. */
+    @Test
+    @Order(2)
     void shardsStayEvenThroughARolloutScalingADrainAndAPowerCut() {
         Moment began = Moment.now();
         shared().applyWorkload(PLATFORM, Workloads.group("orders", 3, SHARDS, shared().name(), POD));
-        awaitEvenShares(3);
+        awaitEvenShares(3, SHARDS);
+        step("a pause", 3, this::pauseAndResume);
 
         int rolloutMoves = 0;
         for (int i = 1; i <= ROLLOUTS; i++) {
@@ -89,7 +124,7 @@ final class GroupScenario extends InstalledScenario {
     private Moves step(String name, int replicas, Runnable action) {
         Owners before = owners();
         action.run();
-        awaitEvenShares(replicas);
+        awaitEvenShares(replicas, SHARDS);
         Moves moves = owners().movesSince(before);
         figure(name, String.format(Locale.ROOT, "%d moves, longest gap %.2f s", moves.count(),
                 moves.longestGap().toMillis() / 1e3));
@@ -99,6 +134,16 @@ final class GroupScenario extends InstalledScenario {
     private void change(String command) {
         type(KUBECTL + command + " deployment/orders");
         type(KUBECTL + "rollout status deployment/orders --timeout=4m");
+    }
+
+    private void pauseAndResume() {
+        type("kubectl synod group pause orders --shard 0 -n " + PLATFORM);
+        awaitRunningShards(SHARDS - 1);
+        type("kubectl synod group pause orders -n " + PLATFORM);
+        awaitRunningShards(0);
+        type("kubectl synod group resume orders --shard 0 -n " + PLATFORM);
+        awaitRunningShards(1);
+        type("kubectl synod group resume orders -n " + PLATFORM);
     }
 
     /** The voter of the node returns only after the node is uncordoned. */
@@ -122,12 +167,18 @@ final class GroupScenario extends InstalledScenario {
         nodes.cutPower(List.of(deadNode));
     }
 
-    private void awaitEvenShares(int replicas) {
+    private void awaitRunningShards(int shards) {
+        Waiting.until("%d running shards".formatted(shards), PATIENCE,
+                () -> owners().shares().values().stream().mapToInt(size -> size).sum() == shards,
+                () -> "shares " + owners().shares());
+    }
+
+    private void awaitEvenShares(int replicas, int shards) {
         Waiting.until("even shares of %d replicas".formatted(replicas), PATIENCE, () -> {
             Map<String, Integer> shares = owners().shares();
             IntSummaryStatistics sizes = shares.values().stream().mapToInt(size -> size).summaryStatistics();
             return shares.size() == replicas && shares.keySet().equals(replicaNodes().keySet())
-                    && sizes.getSum() == SHARDS && sizes.getMax() - sizes.getMin() <= 1;
+                    && sizes.getSum() == shards && sizes.getMax() - sizes.getMin() <= 1;
         }, () -> "shares %s, replicas %s".formatted(owners().shares(), replicaNodes()));
     }
 

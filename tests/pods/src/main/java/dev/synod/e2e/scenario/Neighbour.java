@@ -46,6 +46,7 @@ record Neighbour(Terminal terminal, long process) {
             JobService/PruneJobs "prefix":NAME,"idle":"86400s"
             GroupService/GetGroup "name":NAME
             GroupService/ListGroups "prefix":NAME
+            GroupService/ControlGroup "name":NAME,"action":"GROUP_ACTION_PAUSE"
             SessionService/ListSessions "pageSize":10
             OverviewService/ListStuckWork "prefix":NAME
             """;
