@@ -72,6 +72,7 @@ final class Placement {
         round.takers.stream().sorted(Comparator.comparingLong(replica -> replica.joinRevision))
                 .forEach(this::givePreviousShards);
         placeHomeless();
+        endLoans();
         balance();
     }
 
@@ -130,10 +131,6 @@ final class Placement {
         List<ShardRow> chosen = new ArrayList<>();
         while (homeless.hasNext()) {
             ShardRow shard = homeless.next();
-            if (shard.host != null && !shard.hasTrouble() && !hasRoomAnywhere()) {
-                round.setHome(shard, shard.host);
-                continue;
-            }
             Share next = nextToGet(turns);
             if (next != null) {
                 next.change++;
@@ -153,8 +150,19 @@ final class Placement {
         }
     }
 
-    private boolean hasRoomAnywhere() {
-        return shares.stream().anyMatch(Share::hasRoom);
+    /** A shard on trial also takes room at its home. If another shard lacks that room, it stays where it is. */
+    private void endLoans() {
+        long lacking = shards.stream().filter(shard -> shard.target() == null && !shard.isPaused).count();
+        if (shares.stream().anyMatch(Share::hasRoom)) {
+            return;
+        }
+        for (ShardRow shard : shards) {
+            ReplicaRow host = shard.host;
+            if (host != null && !host.equals(shard.home) && !shard.hasTrouble() && !shard.isReserved()
+                    && (shard.home == null || lacking-- > 0)) {
+                round.setHome(shard, host);
+            }
+        }
     }
 
     private static @Nullable Share nextToGet(List<Share> among) {

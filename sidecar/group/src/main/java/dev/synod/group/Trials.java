@@ -161,12 +161,10 @@ final class Trials {
                 || round.hasRun(shard, turnMillis);
     }
 
-    /** A replica at its limit first gives up a shard that does not work. */
     private void lend(ShardRow shard, ReplicaRow replica) {
         boolean isOwn = replica.equals(shard.home);
         if (!isOwn && replica.room() <= 0) {
-            shards.stream().filter(own -> replica.equals(own.home) && own.hasTrouble() && !own.runsAt(replica))
-                    .findFirst().ifPresent(own -> round.setHome(own, null));
+            makeRoom(replica);
         }
         if (isOwn || replica.room() > 0) {
             if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
@@ -174,6 +172,22 @@ final class Trials {
             }
             workOf(replica).hasGuest |= shard.hasTrouble();
             round.setHost(shard, replica);
+        }
+    }
+
+    /** A replica at its limit gives up a shard that does not work, or one that its probe does not need. */
+    private void makeRoom(ReplicaRow replica) {
+        BitSet probed = replica.probed;
+        for (ShardRow shard : shards) {
+            if (replica.equals(shard.home) && shard.hasTrouble() && !shard.runsAt(replica)) {
+                round.setHome(shard, null);
+                return;
+            }
+            if (replica.equals(shard.host) && !replica.equals(shard.home) && probed != null
+                    && !probed.get(shard.number)) {
+                round.setHost(shard, null);
+                return;
+            }
         }
     }
 

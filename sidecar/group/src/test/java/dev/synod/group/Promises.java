@@ -390,7 +390,9 @@ final class Promises {
         return switch (row.state()) {
             // Nobody can know that an attempt will fail before one has failed there.
             case RUNNING, MOVING -> combination.work().isSlow() && (row.isTrial() || pods().stream()
-                    .anyMatch(pod -> pod.shards().contains(shard) && !pod.failedInProcess.get(shard)));
+                    .anyMatch(pod -> pod.shards().contains(shard) && !pod.failedInProcess.get(shard))
+                    || staying.stream().anyMatch(replica -> replica.held().get(shard)
+                            && !status.of(replica).hindrance().isEmpty()));
             case RESHARDING, WAITING, PAUSED -> false;
             case FAILING -> !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
             case CRASHING -> row.crashes() > 0;

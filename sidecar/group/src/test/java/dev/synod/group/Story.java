@@ -71,7 +71,8 @@ final class Story {
         }
         promises.afterRollout(awaitRollout());
         pass(Promises.recoverySeconds(combination)
-                + (combination.work() == Work.OUTAGE ? OUTAGE_SECONDS : 0));
+                + (combination.work() == Work.OUTAGE ? OUTAGE_SECONDS : 0)
+                + (combination.work().isSlow() ? 3 * Combination.SLOW_SECONDS : 0));
         promises.beforeCalm();
         pass(CALM_SECONDS);
         promises.afterCalm();
