@@ -9,6 +9,7 @@ metadata: {name: orders}
 spec:
   replicas: 2
   minReadySeconds: 5 # a new pod inherits the shards of an old one
+  strategy: {rollingUpdate: {maxUnavailable: 0}} # an old pod stays for shards that a new version breaks
   selector: {matchLabels: {app: orders}}
   template:
     metadata:
