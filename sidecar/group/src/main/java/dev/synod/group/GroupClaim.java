@@ -45,6 +45,8 @@ public final class GroupClaim {
     private final Obstacles obstacles;
     private final Shards shards;
     private final Proof proof;
+    private final LastingWarning sameAddress;
+    private final LastingWarning noPlan;
     private final Backoff watchBackoff = new Backoff();
     /** The events that arrived while another one was being handled. */
     private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
@@ -63,9 +65,6 @@ public final class GroupClaim {
     private ReplicaState state = ReplicaState.STARTING;
     private Standing standing = Standing.READY;
     private int probeSeconds;
-    /** Since when another replica has its address; null while none has. */
-    private @Nullable Long twinNanos;
-    private boolean hasReportedTwin;
     private boolean hasFollowedOthers;
     /** Why it leaves; null while it stays. */
     private @Nullable Ending ending;
@@ -95,6 +94,8 @@ public final class GroupClaim {
         this.alarm = new Alarm(session, () -> handle(() -> {}));
         this.registration = new Registration(session, owner, this::handle, this::refused);
         this.proof = new Proof(owner);
+        this.sameAddress = new LastingWarning(owner, alarm, new Warning.SameAddress());
+        this.noPlan = new LastingWarning(owner, alarm, new Warning.NoPlan());
         this.obstacles = new Obstacles(owner, alarm);
         this.shards = new Shards(settings, times, owner, this::request, proof, alarm);
         this.reportedCount = settings.shardCount();
@@ -320,7 +321,9 @@ public final class GroupClaim {
             checkCount(outlook);
             moveShards(outlook);
             keepCountLock(outlook);
-            reportTwin(outlook);
+            // The record of a dead process can stay for its TTL.
+            sameAddress.follow(outlook.hasTwin, session.ttlNanos() + Timing.START_NANOS);
+            noPlan.follow(outlook.lacksPlan, Timing.STUCK_NANOS);
             findObstacle();
         }
         // A replica that has never been able to watch stores its record only to show that.
@@ -341,19 +344,6 @@ public final class GroupClaim {
         }
         standing = next;
         probeSeconds = proof.probeSeconds();
-    }
-
-    /** The record of a dead process can stay for its TTL. */
-    private void reportTwin(Outlook now) {
-        if (!now.hasTwin) {
-            twinNanos = null;
-            return;
-        }
-        twinNanos = twinNanos == null ? session.nowNanos() : twinNanos;
-        if (!hasReportedTwin && alarm.hasPassed(twinNanos + session.ttlNanos() + Timing.START_NANOS)) {
-            hasReportedTwin = true;
-            owner.warn(new Warning.SameAddress());
-        }
     }
 
     private boolean givesShardsAway() {

@@ -100,6 +100,9 @@ public interface GroupOwner {
         /** Another live replica has the same identity and value, so neither can locate the other. */
         record SameAddress() implements Warning {}
 
+        /** The group has no plan, so the replica gets no shards. */
+        record NoPlan() implements Warning {}
+
         /** The cluster refuses a call until it is repaired, for example because it is full. */
         record Delayed(CallError error) implements Warning {}
     }

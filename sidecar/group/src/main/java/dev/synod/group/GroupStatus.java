@@ -114,7 +114,7 @@ public final class GroupStatus {
     public ShardState state(int number) {
         ShardRow shard = plan.shards.get(number);
         Replica holder = shard.holder;
-        if (holder != null && holder.record().stuck().get(number)) {
+        if (shard.isStuck()) {
             return ShardState.STUCK;
         }
         if (shard.isPaused) {

@@ -19,6 +19,7 @@ final class Outlook {
     final boolean hasTwin;
     /** Whether it would get a shard on trial, now or in its turn. */
     final boolean canGetTrial;
+    final boolean lacksPlan;
 
     /** Its locks in the view. */
     final BitSet held;
@@ -43,7 +44,8 @@ final class Outlook {
         assigned = plan.assigned().getOrDefault(id, new BitSet());
         paused = plan.paused();
         probed = plan.probed().get(id);
-        canGetTrial = plan.hasPlan() && isInForce && paused.cardinality() < shardCount;
+        canGetTrial = shardCount != 0 && (!plan.hasPlan() || isInForce && paused.cardinality() < shardCount);
+        lacksPlan = shardCount != 0 && own != null && !plan.hasPlan();
         view.replicas().stream().filter(other -> other.shardCount() == shardCount)
                 .forEach(other -> readyToMove.or(other.awaited()));
         if (isInForce) {

@@ -177,8 +177,11 @@ final class Placement {
 
     private void balance() {
         List<Share> preferred = turns.stream().filter(share -> round.isPreferred(share.replica)).toList();
+        // A replica in doubt gets no shards, but need not keep more than its share.
+        List<Share> donors = turns.reversed().stream()
+                .filter(share -> round.isPreferred(share.replica) || share.replica.isReady()).toList();
         for (Share least = nextToGet(preferred); least != null; least = nextToGet(preferred)) {
-            Share most = Collections.max(preferred.reversed(), Comparator.comparingInt(Share::size));
+            Share most = Collections.max(donors, Comparator.comparingInt(Share::size));
             if (most.size() - least.size() < 2) {
                 break;
             }

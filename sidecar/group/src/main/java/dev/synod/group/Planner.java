@@ -50,7 +50,7 @@ public final class Planner {
         Bytes before = PlanCodec.encode(plan);
         Planning round = withCountInForce(new Planning(plan, group, nowMillis), votes);
         advance(round);
-        int cost = LEAST_COST + round.plan.shards.size() + 4 * group.replicas().size();
+        int cost = costOf(round.plan);
         if (votes.isEmpty() && hasEnded(round)) {
             return new Round(group.write(null), Long.MAX_VALUE, cost);
         }
@@ -60,6 +60,12 @@ public final class Planner {
         round.plan.writtenMillis = nowMillis;
         return new Round(group.write(round.plan), round.againMillis(),
                 cost + before.length() / BYTES_FOR_COST);
+    }
+
+    /** Each shard with trouble or without an owner looks at all replicas. */
+    private static int costOf(Plan plan) {
+        long busy = plan.shards.stream().filter(shard -> shard.hasTrouble() || shard.owner == null).count();
+        return LEAST_COST + plan.shards.size() + (int) (plan.replicas.size() * (4 + busy / 64));
     }
 
     private static boolean isAhead(StoredGroup group, long nowMillis) {

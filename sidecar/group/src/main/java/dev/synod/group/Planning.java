@@ -1,6 +1,9 @@
 package dev.synod.group;
 
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What the steps of one round of the {@link Planner} share: the plan, the time, and common questions. */
@@ -11,6 +14,9 @@ final class Planning {
     /** The replicas that take shards, sorted by identity. */
     List<ReplicaRow> takers = List.of();
 
+    private record Failures(List<ReplicaRow> replicas, Set<Integer> versions) {}
+
+    private final TreeMap<Integer, Failures> failures = new TreeMap<>();
     private long againMillis = Long.MAX_VALUE;
     private int bestRank = ReplicaRow.NO_RANK;
 
@@ -74,13 +80,23 @@ final class Planning {
 
     /** The replicas at which the shard has failed or crashed, including those that have gone. */
     List<ReplicaRow> failuresOf(ShardRow shard) {
-        return plan.replicas.stream().filter(replica -> replica.failed.get(shard.number)).toList();
+        return failures(shard).replicas();
     }
 
     /** Whether only other versions than that of this replica have failed at the shard. */
     boolean isNewVersionFor(ShardRow shard, ReplicaRow replica) {
-        List<ReplicaRow> failures = failuresOf(shard);
-        return !failures.isEmpty() && failures.stream().noneMatch(other -> other.version == replica.version);
+        Set<Integer> versions = failures(shard).versions();
+        return !versions.isEmpty() && !versions.contains(replica.version);
+    }
+
+    /** Only the steps after {@link Outcomes} ask, so the answer stays the same. */
+    private Failures failures(ShardRow shard) {
+        return failures.computeIfAbsent(shard.number, number -> {
+            List<ReplicaRow> replicas = plan.replicas.stream().filter(row -> row.failed.get(number)).toList();
+            var versions = new TreeSet<Integer>();
+            replicas.forEach(row -> versions.add(row.version));
+            return new Failures(replicas, versions);
+        });
     }
 
     /** The shards that have failed at this replica, and have no trouble elsewhere. */

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -15,7 +17,8 @@ import java.util.function.Predicate;
  *   get other shards, and the last one also gets all that no pod of its version has tried. So Kubernetes
  *   keeps an old pod until each shard has worked in the new version.
  *   <li>Otherwise it gets an even share from those that have the most.
- *   <li>A shard that also fails in the other pods is excused. If no pod is ready, any shard will do.
+ *   <li>A shard that is paused or stuck, or also fails in the other pods, is excused.
+ *   If no pod is ready, any shard will do.
  * </ol>
  */
 final class Probes {
@@ -34,6 +37,9 @@ final class Probes {
 
     void choose() {
         round.plan.replicas.forEach(row -> row.probed = null);
+        if (round.takers.stream().mapToInt(row -> row.version).distinct().count() == 1) {
+            round.takers.forEach(row -> row.replaces = 0);
+        }
         List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
                 .toList();
         List<ReplicaRow> pods =
@@ -72,21 +78,27 @@ final class Probes {
         } else if (pod.share.isEmpty()) {
             List<ReplicaRow> alike = alike(pod);
             BitSet tried = triedBy(alike);
-            pod.replaces = old.isEmpty()
-                    ? 0
-                    : Math.max(old.size(), alike.stream().mapToInt(row -> row.replaces).max().orElse(0));
+            int replaces = alike.stream().mapToInt(row -> row.replaces).max().orElse(0);
+            // Beside a canary, a new pod of the earlier version replaces none.
+            boolean isRollout = !old.isEmpty() && (replaces > 0 || firstJoin(alike) > firstJoin(old));
+            pod.replaces = isRollout ? Math.max(old.size(), replaces) : 0;
             List<ShardRow> healthy =
                     shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused).toList();
-            List<ShardRow> ofOld =
-                    shareOfOld(pod, old, healthy.stream().filter(shard -> !tried.get(shard.number)).toList());
+            List<ShardRow> untried = healthy.stream().filter(shard -> !tried.get(shard.number)).toList();
+            List<ShardRow> ofOld = isRollout ? shareOfOld(pod, old, untried) : List.of();
             (ofOld.isEmpty() ? evenShare(pod, healthy) : ofOld).forEach(shard -> pod.share.set(shard.number));
         }
+    }
+
+    private static long firstJoin(List<ReplicaRow> pods) {
+        return pods.stream().mapToLong(row -> row.joinRevision).min().orElse(0);
     }
 
     private BitSet probedAt(ReplicaRow pod, List<ReplicaRow> old) {
         List<ReplicaRow> alike = alike(pod);
         BitSet tried = triedBy(alike);
-        boolean isLast = !old.isEmpty() && pod.replaces > 0 && alike.size() >= pod.replaces
+        boolean isLast = !old.isEmpty() && pod.replaces > 0
+                && (old.size() == 1 || alike.size() >= pod.replaces)
                 && alike.stream().noneMatch(row -> row.awaitsProbe() && row.joinRevision > pod.joinRevision);
         Predicate<ShardRow> isUntried = shard -> !tried.get(shard.number) && !shard.isReserved()
                 && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version);
@@ -102,8 +114,8 @@ final class Probes {
     private List<ShardRow> shareOfOld(ReplicaRow pod, List<ReplicaRow> old, List<ShardRow> untried) {
         int least = Math.max(1, shards.size() / Math.max(1, pod.replaces));
         List<ShardRow> share = new ArrayList<>();
-        old.stream().sorted(NEXT_TO_END)
-                .map(row -> untried.stream().filter(shard -> row.equals(shard.home)).toList())
+        Map<String, List<ShardRow>> byHome = byHome(untried);
+        old.stream().sorted(NEXT_TO_END).map(row -> byHome.getOrDefault(row.id, List.of()))
                 .sorted(Comparator.comparingInt(ofOne -> -Math.min(ofOne.size(), least)))
                 .forEach(ofOne -> ofOne.stream()
                         .limit(share.isEmpty() ? least + 1 : Math.max(0, least - share.size()))
@@ -111,28 +123,39 @@ final class Probes {
         return share.stream().limit(pod.capacity()).toList();
     }
 
+    private static Map<String, List<ShardRow>> byHome(List<ShardRow> among) {
+        var byHome = new TreeMap<String, List<ShardRow>>();
+        for (ShardRow shard : among) {
+            if (shard.home != null) {
+                byHome.computeIfAbsent(shard.home.id, _ -> new ArrayList<>()).add(shard);
+            }
+        }
+        return byHome;
+    }
+
     private List<ShardRow> evenShare(ReplicaRow pod, List<ShardRow> healthy) {
         var taken = new BitSet();
         round.takers.stream().filter(ReplicaRow::awaitsProbe).forEach(row -> taken.or(row.share));
-        List<ShardRow> spare = healthy.reversed().stream()
-                .filter(shard -> shard.host == null && !shard.isReserved() && !taken.get(shard.number))
-                .toList();
-        // The first shard of a replica with five gets the weight five, its second the weight four.
-        int[] weights = new int[shards.size()];
-        for (ReplicaRow row : round.takers) {
-            int[] left = {(int) spare.stream().filter(shard -> row.equals(shard.home)).count()};
-            spare.stream().filter(shard -> row.equals(shard.home))
-                    .forEach(shard -> weights[shard.number] = left[0]--);
+        List<ShardRow> spare = healthy.stream().filter(shard -> shard.home != null && shard.host == null
+                && !shard.isReserved() && !taken.get(shard.number)).toList();
+        // The fifth shard of any replica comes before the fourth of any other.
+        int[] positions = new int[shards.size()];
+        for (List<ShardRow> ofOne : byHome(spare).values()) {
+            for (int position = 0; position < ofOne.size(); position++) {
+                positions[ofOne.get(position).number] = position;
+            }
         }
         long pods = round.takers.stream().filter(row -> row.isReady() || row.awaitsProbe()).count();
-        return spare.stream().filter(shard -> shard.home != null)
-                .sorted(Comparator.comparingInt(shard -> -weights[shard.number]))
+        return spare.reversed().stream().sorted(Comparator.comparingInt(shard -> -positions[shard.number]))
                 .limit(Math.min(shards.size() / pods, pod.capacity())).toList();
     }
 
     private boolean isExcused(ShardRow shard, ReplicaRow pod, boolean hasOld) {
-        if (shard.isPaused || !shard.hasTrouble()) {
-            return shard.isPaused;
+        if (shard.isPaused || shard.isStuck()) {
+            return true;
+        }
+        if (!shard.hasTrouble()) {
+            return false;
         }
         boolean hasNoOtherPlace = (shard.home == null || shard.home.equals(pod)) && shard.host == null
                 && round.takers.stream().noneMatch(row -> row.isReady() && row.room() > 0);

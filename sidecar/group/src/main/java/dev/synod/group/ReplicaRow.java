@@ -65,6 +65,12 @@ final class ReplicaRow {
     /** The number of shards whose home it is, and of those that it has on trial from other homes. */
     int homes;
     int guests;
+    /** Those of its homes that have no trouble and are not on trial. Only {@link Trials} sets these three. */
+    int healthyHomes;
+    /** Whether it has a shard with trouble on trial. */
+    boolean hasTroubledGuest;
+    /** Since when its oldest working shard runs. */
+    long worksSinceMillis = Long.MAX_VALUE;
 
     ReplicaRow(String id, String identity, long joinRevision) {
         this.id = id;

@@ -55,6 +55,11 @@ final class ShardRow {
         return replica != null && replica.equals(owner) && !isWaiting && !replica.hasEnded(number);
     }
 
+    /** Whether its block ignores the signal, so that no other replica can try it. */
+    boolean isStuck() {
+        return holder != null && holder.record().stuck().get(number);
+    }
+
     boolean isReserved() {
         return home != null && home.reservedMillis != 0;
     }

@@ -3,7 +3,6 @@ package dev.synod.group;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +22,8 @@ final class Trials {
     /** A replica keeps the shard of its own trial for this time, even if another one needs it too. */
     private static final long TURN_MILLIS = 60_000;
 
-    /** What the shards of one replica show of it. */
-    private static final class Work {
-        /** Since when its oldest working shard runs. */
-        long sinceMillis = Long.MAX_VALUE;
-        /** Whether it has a shard with trouble on trial. */
-        boolean hasGuest;
-        int healthyHomes;
-    }
-
     private final Planning round;
     private final List<ShardRow> shards;
-    private final TreeMap<String, Work> work = new TreeMap<>();
 
     Trials(Planning round) {
         this.round = round;
@@ -64,18 +53,13 @@ final class Trials {
 
     private void survey(ShardRow shard) {
         if (shard.owner != null && round.works(shard)) {
-            Work ofOwner = workOf(shard.owner);
-            ofOwner.sinceMillis = Math.min(ofOwner.sinceMillis, shard.sinceMillis);
+            shard.owner.worksSinceMillis = Math.min(shard.owner.worksSinceMillis, shard.sinceMillis);
         }
         if (shard.host != null && shard.hasTrouble()) {
-            workOf(shard.host).hasGuest = true;
+            shard.host.hasTroubledGuest = true;
         } else if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
-            workOf(shard.home).healthyHomes++;
+            shard.home.healthyHomes++;
         }
-    }
-
-    private Work workOf(ReplicaRow replica) {
-        return work.computeIfAbsent(replica.id, _ -> new Work());
     }
 
     // ---- replicas -----------------------------------------------------------------------------------------
@@ -90,7 +74,7 @@ final class Trials {
         }
         List<ShardRow> own = shards.stream()
                 .filter(shard -> shard.goesTo(replica) && (shard.host != null || !shard.isReserved()))
-                .filter(shard -> !shard.isPaused && (!shard.hasTrouble()
+                .filter(shard -> !shard.isPaused && !shard.isStuck() && (!shard.hasTrouble()
                         || shard.runsAt(replica) && (shard.host != null || shard.failures == 0)))
                 .toList();
         BitSet probed = replica.probed;
@@ -130,7 +114,7 @@ final class Trials {
                         .thenComparing(shard -> shard.home == null && shard.host == null)
                         .thenComparingInt(shard -> shard.host != null || shard.home == null
                                 ? 0
-                                : workOf(shard.home).healthyHomes)
+                                : shard.home.healthyHomes)
                         // A lender that loses its readiness stops a rollout, unless it is one of the old pods.
                         .thenComparingLong(shard -> shard.home == null ? 0 : -shard.home.joinRevision))
                 .ifPresent(shard -> lend(shard, replica));
@@ -144,20 +128,23 @@ final class Trials {
         boolean mayWork = shard.isCrashing()
                 ? round.isNewVersionFor(shard, replica)
                 : replica.equals(shard.home) || replica.homes == 0 && !replica.failed.get(shard.number);
-        return mayWork && replica.asksForTrial() && !workOf(replica).hasGuest && !shard.runsAt(shard.owner);
+        return mayWork && replica.asksForTrial() && !replica.hasTroubledGuest && !shard.runsAt(shard.owner);
     }
 
     /** Replicas on trial take turns. */
     private boolean isAvailable(ShardRow shard, ReplicaRow replica) {
         ReplicaRow target = shard.target();
-        if (shard.isPaused || target == null || shard.host == null && shard.isReserved()) {
-            return !shard.isPaused;
+        if (shard.isPaused || shard.isStuck()) {
+            return false;
+        }
+        if (target == null || shard.host == null && shard.isReserved()) {
+            return true;
         }
         if (target.equals(replica)) {
             return false;
         }
         long turnMillis = TURN_MILLIS + 1_000L * target.report().probeSeconds();
-        return !needsTrial(target) || shard.host == null && (shard.isWaiting || workOf(target).healthyHomes > 1)
+        return !needsTrial(target) || shard.host == null && (shard.isWaiting || target.healthyHomes > 1)
                 || round.hasRun(shard, turnMillis);
     }
 
@@ -168,9 +155,9 @@ final class Trials {
         }
         if (isOwn || replica.room() > 0) {
             if (shard.home != null && shard.host == null && !shard.hasTrouble()) {
-                workOf(shard.home).healthyHomes--;
+                shard.home.healthyHomes--;
             }
-            workOf(replica).hasGuest |= shard.hasTrouble();
+            replica.hasTroubledGuest |= shard.hasTrouble();
             round.setHost(shard, replica);
         }
     }
@@ -205,7 +192,7 @@ final class Trials {
         ReplicaRow host = bestHost(shard, hosts);
         if (host != null) {
             round.setHost(shard, host);
-            workOf(host).hasGuest = true;
+            host.hasTroubledGuest = true;
         }
     }
 
@@ -216,7 +203,7 @@ final class Trials {
         }
         // When it has failed everywhere, every second attempt is at its home.
         boolean mayRepeat = home.equals(shard.failedAt) && shard.dueMillis <= round.nowMillis;
-        return hosts.stream().filter(row -> !row.equals(home) && row.room() > 0 && !workOf(row).hasGuest)
+        return hosts.stream().filter(row -> !row.equals(home) && row.room() > 0 && !row.hasTroubledGuest)
                 .filter(row -> shard.isCrashing()
                         ? round.isPreferred(row) && round.isNewVersionFor(shard, row)
                         : (mayRepeat || !row.failed.get(shard.number)) && wasWellDuring(shard, row))
@@ -233,7 +220,7 @@ final class Trials {
     private boolean wasWellDuring(ShardRow shard, ReplicaRow replica) {
         long startMillis = shard.endedMillis - 1_000L * (shard.ranSeconds + 1);
         boolean isInCrashLoop = replica.isInDoubt() && replica.fault == ReplicaRow.Fault.CRASHES;
-        return !isInCrashLoop && (workOf(replica).sinceMillis < startMillis
+        return !isInCrashLoop && (replica.worksSinceMillis < startMillis
                 || replica.failedMillis < startMillis - Backoffs.SHORT_MILLIS_MAX - shard.proofMillis());
     }
 }

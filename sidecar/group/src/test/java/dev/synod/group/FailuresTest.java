@@ -207,6 +207,20 @@ final class FailuresTest {
     }
 
     @Test
+    void aReplicaThatCannotRunOneShardStillGivesSharesToNewReplicas() {
+        Pod pod = fleet.settled(1, 12).getFirst();
+        pod.failing.set(0);
+        pod.end(0, new BlockEnd.Failed("no route"));
+        fleet.pass(30);
+
+        fleet.join("new-0", 12);
+        fleet.join("new-1", 12);
+        fleet.pass(60);
+
+        assertThat(fleet.shares()).containsExactly(4, 4, 4);
+    }
+
+    @Test
     void aBrokenReplicaReturnsItsShareAndLaterTriesOnlySingleShards() {
         fleet.settled(3, 64);
         Pod broken = fleet.join("broken", 64);

@@ -61,6 +61,8 @@ final class Fleet {
     ReplicaTimes times = ReplicaTimes.DEFAULT;
     boolean isReady = true;
     String version = "";
+    /** False for members of release 0.10.0. */
+    boolean hasPlanner = true;
     /** The time of day of the planner at the beginning. */
     long originMillis = 1_800_000_000_000L;
     /** Runs when a block has started. */
@@ -152,7 +154,7 @@ final class Fleet {
     }
 
     private void planSoon() {
-        if (!isPlanning) {
+        if (!isPlanning && hasPlanner) {
             isPlanning = true;
             after(PLANNING_NANOS, this::plan);
         }
@@ -250,6 +252,8 @@ final class Fleet {
         /** The shards whose blocks fail at once. */
         final BitSet failing = new BitSet();
         boolean ignoresSignals;
+        /** The shards whose blocks ignore their signal in any case. */
+        final BitSet deaf = new BitSet();
         /** How long its blocks continue after their signal. */
         double finishSeconds;
         boolean isBlind;
@@ -470,7 +474,7 @@ final class Fleet {
         @Override
         public void signalled(int shard, Signal signal) {
             signalled.add(shard);
-            if (!ignoresSignals) {
+            if (!ignoresSignals && !deaf.get(shard)) {
                 Long token = blocks.get(shard);
                 later(finishSeconds, () -> soon(() -> {
                     if (Objects.equals(token, blocks.get(shard))) {

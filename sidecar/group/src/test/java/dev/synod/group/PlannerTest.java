@@ -1,6 +1,7 @@
 package dev.synod.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.SeededRandom;
@@ -16,6 +17,7 @@ import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -233,6 +235,35 @@ final class PlannerTest {
 
         assertThat(hasPlan()).isTrue();
         assertThat(fleet.starts).isEmpty();
+    }
+
+    @Test
+    void withoutAPlanAReplicaSaysWhyItHasNoShardsAndDoesNotPassTheProbe() {
+        fleet.hasPlanner = false;
+        Pod pod = fleet.join("a", 4);
+        pod.probe();
+
+        fleet.pass(60);
+
+        assertThat(pod.warnings).containsExactly(new Warning.NoPlan());
+        assertThat(pod.probe()).isNotEmpty();
+    }
+
+    @Test
+    void aPlanOfFormatOneIsReadWhole() {
+        String stored = """
+                01b195f2c2b13403022800010400646f776e030900312d7265706c69636105006f6c642d300376000000023c00\
+                000000000000010000000128000100000000000000000900322d7265706c69636105006f6c642d310276000000\
+                023c000000000000000000000000000000000000000000000900332d7265706c69636105006f6c642d32047600\
+                0000023c2899a90701022800b0ea010100000004000000000000000000000001140100000028a90f0101000b01\
+                010102020000000110030000000000000001000300""";
+
+        Plan plan = Objects.requireNonNull(
+                PlanCodec.decode(Bytes.of(HexFormat.of().parseHex(stored)), Long.MAX_VALUE));
+
+        assertThat(plan.shards).extracting(it -> it.isPaused, it -> it.error, ShardRow::isReserved)
+                .containsExactly(tuple(false, "down", false), tuple(true, "", false), tuple(false, "", true));
+        assertThat(HexFormat.of().formatHex(PlanCodec.encode(plan).array())).isEqualTo(stored);
     }
 
     @Test

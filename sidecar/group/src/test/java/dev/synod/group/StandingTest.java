@@ -286,6 +286,33 @@ final class StandingTest {
     }
 
     @Test
+    void aBlockThatHangsInTheOldVersionDoesNotStopTheRolloutOfItsFix() {
+        fleet.version = "old";
+        Pod old = fleet.settled(1, 4).getFirst();
+        old.deaf.set(3);
+        fleet.version = "new";
+
+        assertThat(probe(unready("new", 4), 40)).isEmpty();
+        assertThat(old.blocks).containsOnlyKeys(3);
+    }
+
+    @Test
+    void aNewPodOfTheOlderOfTwoWorkloadsTriesOnlyItsShare() {
+        fleet.version = "stable";
+        Pod evicted = fleet.settled(3, 24).getFirst();
+        fleet.version = "other";
+        IntStream.range(0, 3).forEach(i -> fleet.join("other-" + i, 24));
+        fleet.pass(30);
+        evicted.claim.leave();
+        fleet.pass(5);
+        fleet.version = "stable";
+        Pod pod = unready("new", 24);
+
+        assertThat(probe(pod, 20)).isEmpty();
+        assertThat(pod.blocks).hasSize(4);
+    }
+
+    @Test
     void aPodPassesTheProbeWhenTheShardThatHasFailedThereWorksInAnotherTrial() {
         fleet.settled(2, 12);
         Pod pod = unready("new", 12);

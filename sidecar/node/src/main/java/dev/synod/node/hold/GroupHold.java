@@ -305,6 +305,10 @@ final class GroupHold extends Hold implements GroupOwner {
                     another replica of the group %s has the same identity and the same value, so neither can \
                     locate the keys of the other; give each process its own address, or run one in each pod"""
                     .formatted(name);
+            case Warning.NoPlan _ -> """
+                    this replica of the group %s gets no shards, because the leading member has stored no \
+                    plan; upgrade the members to the release of this sidecar, or read their log"""
+                    .formatted(name);
             case Warning.Delayed delayed -> """
                     this replica of the group %s cannot take shards until the cluster is repaired or has \
                     space (%s)""".formatted(name, delayed.error().reason());

@@ -134,7 +134,10 @@ public final class GroupMessages {
                 probed.put(replica.getId(), shards(replica.getProbeShardsList()));
             }
         }
+        // A paused shard whose block does not end is shown as stuck.
         var paused = new BitSet();
+        group.getReplicasList().forEach(replica -> paused.or(shards(replica.getStuckShardsList())));
+        paused.and(shards(group.getStoppedShardsList()));
         group.getExceptionsList().stream().filter(set -> set.getState() == ShardState.SHARD_STATE_PAUSED)
                 .forEach(set -> paused.or(shards(set.getShardsList())));
         return new GroupView(group.getName(), revision,
