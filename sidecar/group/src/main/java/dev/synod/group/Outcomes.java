@@ -182,7 +182,8 @@ final class Outcomes {
                 shard.proofMillis(), nowMillis);
         // The cause is not an outage that all share, so other shards need not wait for its end either.
         plan.shards.stream().filter(each -> each.failures > 0 && !each.isCrashing())
-                .forEach(each -> each.dueMillis = Math.min(each.dueMillis, nowMillis));
+                .forEach(each -> each.dueMillis = Math.min(each.dueMillis,
+                        Math.max(nowMillis, each.endedMillis + Backoffs.FIRST_MILLIS)));
     }
 
     /** The shard has worked at a replica for as long as the faults of that replica demand. */

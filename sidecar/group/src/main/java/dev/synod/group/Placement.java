@@ -111,7 +111,8 @@ final class Placement {
             return;
         }
         replica.replica.record().settings().previous().stream().mapToObj(shards::get)
-                .filter(shard -> shard.holder == null && shard.waiter == null && shard.failures == 0)
+                .filter(shard -> shard.holder == null || shard.holder.isLeaving())
+                .filter(shard -> shard.waiter == null && shard.failures == 0)
                 .forEach(shard -> {
                     if (replica.room() > 0) {
                         round.setHome(shard, replica);

@@ -37,6 +37,7 @@ final class PlanCodec {
     private static final int LEAVING = 1;
     private static final int HAD_SHARE = 2;
     private static final int PROBED = 4;
+    private static final int USES_COUNT = 8;
 
     private PlanCodec() {}
 
@@ -102,7 +103,7 @@ final class PlanCodec {
             out.writeInt(row.version);
             BitSet probed = row.probed;
             number(out, (row.isLeaving ? LEAVING : 0) | (row.hadShare ? HAD_SHARE : 0)
-                    | (probed == null ? 0 : PROBED));
+                    | (probed == null ? 0 : PROBED) | (row.usesCount ? USES_COUNT : 0));
             number(out, row.returnSeconds);
             time(out, row.goneMillis);
             time(out, row.reservedMillis);
@@ -213,6 +214,7 @@ final class PlanCodec {
             int flags = small(Byte.MAX_VALUE);
             row.isLeaving = (flags & LEAVING) != 0;
             row.hadShare = (flags & HAD_SHARE) != 0;
+            row.usesCount = (flags & USES_COUNT) != 0;
             row.returnSeconds = small(ReplicaTimes.WAIT_SECONDS_MAX);
             row.goneMillis = time();
             row.reservedMillis = time();

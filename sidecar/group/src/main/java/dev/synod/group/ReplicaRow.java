@@ -26,6 +26,8 @@ final class ReplicaRow {
     int version;
     int returnSeconds;
     boolean isLeaving;
+    /** Whether it holds a lock. If not, it may leave by deleting its record, which is no death. */
+    boolean usesCount;
     /** Whether it has ever been among the replicas that get a share. */
     boolean hadShare;
     long goneMillis;

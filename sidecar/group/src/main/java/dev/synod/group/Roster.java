@@ -49,7 +49,7 @@ final class Roster {
             if (row.replica != null) {
                 update(row, row.replica);
             } else if (row.goneMillis == 0) {
-                hasDied |= !row.isLeaving;
+                hasDied |= !row.isLeaving && row.usesCount;
                 gone(row);
             }
         }
@@ -79,6 +79,7 @@ final class Roster {
 
     private void update(ReplicaRow row, Replica replica) {
         row.goneMillis = 0;
+        row.usesCount = replica.usesCount();
         if (!replica.hasRecord()) {
             return;
         }
