@@ -110,17 +110,27 @@ public final class AgentsSubject implements Subject {
 
     @Override
     public long finishNanos() {
-        return theme.hasGroup() ? GroupPods.FINISH_NANOS : theme == Theme.HOLDS ? HoldPods.FINISH_NANOS : 0;
+        return group != null ? group.finishNanos() : theme == Theme.HOLDS ? HoldPods.FINISH_NANOS : 0;
     }
 
     @Override
     public Program program(Machine machine, Knobs knobs) {
         Pods all = Objects.requireNonNull(pods);
         var process = new CoordinationMember(machine, knobs);
+        if (theme.hasGroup()) {
+            process.setTimeOfDay(all.nowMillis() + (theme == Theme.GROUPS ? skewMillis(machine) : 0));
+        }
         var frontend = new MemberFrontend(all.outside(), machine, process, all.addresses());
         process.serve(frontend);
         all.add(frontend);
         return process;
+    }
+
+    /** The time of day of each process is wrong by up to 0.1 s, 5 s, 5 minutes or two hours. */
+    private static long skewMillis(Machine machine) {
+        SeededRandom random = machine.random().child("skew");
+        long millisMax = List.of(100L, 5_000L, 300_000L, 7_200_000L).get(random.below(4));
+        return random.below(2 * millisMax) - millisMax;
     }
 
     @Override

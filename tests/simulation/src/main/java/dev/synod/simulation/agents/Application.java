@@ -311,8 +311,8 @@ final class Application implements ClaimSession {
         if (socket == null || !socket.isOpen() || session != 0 && !attached) {
             workLater();
         } else if (session == 0) {
-            call(new Command.OpenSession((int) (ttlNanos / MILLISECOND_NANOS), pod.toString(), List.of(),
-                    SECRET),
+            call(new Command.OpenSession((int) (ttlNanos / MILLISECOND_NANOS),
+                    owner == null ? pod.toString() : owner.identity(pod), List.of(), SECRET),
                     0, this::opened);
         } else if (pods.hasBadMinority() && pods.random().chance(0.005)) {
             pods.count(BREAKS);

@@ -4,7 +4,7 @@ import static dev.synod.simulation.agents.GroupEpisodes.require;
 import static dev.synod.simulation.agents.MoveOracle.AT_ONCE_MILLIS;
 
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.ReplicaDetails.Obstacle;
+import dev.synod.group.ReplicaFacts.Obstacle;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -12,6 +12,8 @@ import java.util.function.BooleanSupplier;
 
 /** The episodes of {@link GroupEpisodes} in which work fails. Each checks what users are promised for it. */
 final class FailureEpisodes {
+    private static final int DEATHS = 6;
+
     private final Pods pods;
     private final GroupPods group;
     private final GroupEpisodes episodes;
@@ -22,10 +24,14 @@ final class FailureEpisodes {
         this.episodes = episodes;
     }
 
-    /** No other shard moves, then or later. */
+    /** The failure is counted once. No other shard moves, then or later. */
     void failOnce() {
         Block failed = pods.any(group.blocks());
         failed.endAfter(0, GroupPods.FAILED);
+        episodes.after(3_000, () -> {
+            int failures = group.oracle().stored().status().of(failed.shard).failures();
+            require(failures == 1, "group-error", "one error of " + failed + " counts as " + failures);
+        });
         episodes.after(80_000, () -> episodes.finish(() -> {
             group.moves().checkUndisturbed(block -> block == failed);
             List<Block> started = group.moves().started();
@@ -68,14 +74,14 @@ final class FailureEpisodes {
                 episodes::cure);
     }
 
-    /** Two pods end in a row. After that, the shard has a pause that grows, although the pods restart. */
+    /** A shard ends one pod after the other. Its backoff grows, although the pods are replaced. */
     void endProcesses() {
         Block first = pods.any(group.blocks());
         List<Long> deathMillis = new ArrayList<>();
         group.work = block -> {
             if (block.shard == first.shard) {
                 block.replica.after(1_000, () -> {
-                    if (block.relies() && deathMillis.size() < 5) {
+                    if (block.relies() && deathMillis.size() < DEATHS) {
                         deathMillis.add(pods.nowMillis());
                         checkPause(deathMillis);
                         group.kill(block.pod());
@@ -84,26 +90,23 @@ final class FailureEpisodes {
                 });
             }
         };
-        // Somebody must be left to remember it.
-        episodes.start();
-        episodes.after(12_000, () -> {
+        episodes.after(31_000, () -> {
             group.blocks().forEach(group.work);
-            within(120_000, () -> deathMillis.size() == 5, "group-crash", () -> {
+            within(120_000, () -> deathMillis.size() == DEATHS, "group-crash", () -> {
                 group.work = block -> {};
-                episodes.after(45_000, () -> {
-                    group.stop(pods.any(group.staying()));
-                    episodes.cure();
-                });
+                episodes.cure();
             });
         });
     }
 
     private static void checkPause(List<Long> deathMillis) {
         int deaths = deathMillis.size();
-        // The first backoff is at most 5 s, and half of the shards start in the middle of it.
-        long leastMillis = deaths <= 3 ? 2_500 : 5_000L << deaths - 3;
-        require(deaths <= 2 || deathMillis.getLast() - deathMillis.get(deaths - 2) >= leastMillis,
-                "group-crash", "a shard has ended processes at " + deathMillis + " ms");
+        // The first owner has run for long, so its death is no crash. The second crash causes a wait.
+        long leastMillis = deaths < 4 ? 0 : 1_000L << 2 * (deaths - 4);
+        // Each owner lives for a second.
+        long waitMillis = deaths < 2 ? 0 : deathMillis.getLast() - deathMillis.get(deaths - 2) - 1_000;
+        require(waitMillis >= leastMillis, "group-crash",
+                "a shard has ended processes at " + deathMillis + " ms");
     }
 
     /** All shards run again within 10 s of their release. */

@@ -30,6 +30,7 @@ import java.util.function.LongConsumer;
 final class GroupClient implements GroupOwner {
     static final String NAMESPACE = "team/";
     static final String GROUP = NAMESPACE + "orders";
+    static final String PLAN_KEY = GroupNames.stored(GROUP, GroupNames.PLAN);
     static final String UNCERTAIN = "record of a replica is uncertain";
     static final String LOSES = "block loses its lock";
     static final String STUCK = "block is reported as stuck";

@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import static dev.synod.simulation.agents.MoveOracle.AT_ONCE_MILLIS;
 
 import dev.synod.group.BlockEnd;
+import dev.synod.group.GroupControl.Action;
 import dev.synod.group.GroupOwner.Warning;
 import dev.synod.simulation.check.Violation;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import java.util.stream.Stream;
 final class GroupEpisodes {
     private static final String RETURNED_TOGETHER = "replicas return together after an outage";
     private static final int PODS_MAX = 5;
-    /** Replicas remember for 30 s that another one has died. */
+    /** The plan remembers a death for 30 s. */
     static final long REST_MILLIS = 75_000;
     /** The longest pause, the minute after which a failure is forgotten, and the moves that follow. */
     private static final long RECOVERY_MILLIS = 240_000;
@@ -42,7 +43,7 @@ final class GroupEpisodes {
         QUORUM_IS_LOST,
         ALL_SESSIONS_BREAK,
         POD_CANNOT_WATCH,
-        RECORD_IS_DELETED,
+        KEY_IS_DELETED,
         STATE_IS_FULL,
         ALL_PODS_LEAVE,
         BLOCK_FAILS_ONCE,
@@ -55,7 +56,8 @@ final class GroupEpisodes {
         NEW_POD_IS_NEVER_READY,
         NO_POD_IS_READY,
         POD_RESTARTS_BESIDE_OTHER_NUMBER,
-        PROBE_WAITS_FOR_WORK;
+        PROBE_WAITS_FOR_WORK,
+        SHARD_IS_PAUSED;
 
         String text() {
             return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -65,7 +67,6 @@ final class GroupEpisodes {
     private final Pods pods;
     private final GroupPods group;
     private final MoveOracle moves;
-    private final Pod administrator;
     private final StateFiller filler;
     private final FailureEpisodes failures;
     private final StandingEpisodes standings;
@@ -77,17 +78,16 @@ final class GroupEpisodes {
         this.pods = pods;
         this.group = group;
         this.moves = group.moves();
-        this.administrator = pods.newPod("administrator");
         // With 128 namespaces, the share of the group is too small for values, but large enough for locks.
-        this.filler = new StateFiller(pods, promises, administrator, 128, 1);
+        this.filler = new StateFiller(pods, promises, group.administrator(), 128, 1);
         this.failures = new FailureEpisodes(pods, group, this);
         this.standings = new StandingEpisodes(pods, group, this);
     }
 
     /** The names under which the episodes are counted. */
     static List<String> effects() {
-        return Stream.concat(Arrays.stream(Episode.values()).map(Episode::text), Stream.of(RETURNED_TOGETHER))
-                .toList();
+        return Stream.concat(Arrays.stream(Episode.values()).map(Episode::text),
+                Stream.of(RETURNED_TOGETHER, GroupPods.OUTLASTS)).toList();
     }
 
     void begin() {
@@ -134,8 +134,8 @@ final class GroupEpisodes {
                 GroupPod added = start();
                 after(3_000, () -> leaveBeside(added, pod));
             }
-            case RECORD_IS_DELETED -> {
-                group.deleteAnyRecord(administrator);
+            case KEY_IS_DELETED -> {
+                group.deleteAnyKey();
                 finish(() -> moves.checkUndisturbed(block -> false));
             }
             case STATE_IS_FULL -> failOverInFullState(pod);
@@ -154,6 +154,7 @@ final class GroupEpisodes {
             case NO_POD_IS_READY -> standings.makeAllUnready(pod);
             case POD_RESTARTS_BESIDE_OTHER_NUMBER -> standings.restartBesideOtherNumber(pod);
             case PROBE_WAITS_FOR_WORK -> standings.rollOutWithProbe();
+            case SHARD_IS_PAUSED -> pause(pods.any(group.blocks()));
         }
     }
 
@@ -317,6 +318,7 @@ final class GroupEpisodes {
 
     /** All work fails at a new pod, which may replace another one. It must not try more than its share. */
     private void rollOutBrokenVersion(GroupPod old) {
+        group.newVersion();
         GroupPod broken = start();
         group.work = block -> {
             if (block.pod() == broken) {
@@ -341,6 +343,22 @@ final class GroupEpisodes {
         });
     }
 
+    /** A paused shard runs nowhere. After the resume, it starts at once where it has run. */
+    private void pause(Block paused) {
+        group.control(Action.PAUSE, paused.shard);
+        after(pods.random().between(5_000, 40_000), () -> {
+            require(!paused.relies()
+                    && moves.started().stream().noneMatch(block -> block.shard == paused.shard),
+                    "group-paused", "after the pause of " + paused + ", these run: " + group.blocks());
+            group.control(Action.RESUME, paused.shard);
+            after(AT_ONCE_MILLIS, () -> {
+                require(moves.started().size() == 1 && moves.started().getFirst().pod() == paused.pod(),
+                        "group-paused", "after the resume of " + paused + ", these run: " + group.blocks());
+                finish(() -> moves.checkUndisturbed(block -> block == paused));
+            });
+        });
+    }
+
     void cure() {
         group.work = block -> {};
         after(1_000, () -> {
@@ -354,6 +372,7 @@ final class GroupEpisodes {
     /** Replaces some pods, lets the group rest, and then completes the rollout or undoes it. */
     private void changeNumber() {
         int oldCount = shardCount;
+        group.newVersion();
         shardCount = oldCount > 4 && pods.random().chance(0.5) ? oldCount / 2 : oldCount + 1;
         rollOut(1 + pods.random().below(group.staying().size()), () -> atRest(REST_MILLIS, () -> {
             shardCount = pods.random().chance(0.5) ? oldCount : shardCount;

@@ -1,6 +1,7 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.group.BlockEnd;
+import dev.synod.group.GroupControl.Action;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.ReplicaTimes;
 import dev.synod.group.Timing;
@@ -10,15 +11,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The changes to the group in {@link Theme#GROUPS}. They come at any time, beside all other faults. */
 final class GroupFaults {
     private static final int PODS_MAX = 5;
+    private static final int ATTEMPTS = 5;
 
     private enum Change {
         POD_STARTS,
         POD_STOPS,
         POD_IS_REPLACED,
+        POD_RESTARTS,
         POD_STOPS_AT_ONCE,
         POD_CRASHES_IN_A_LOOP,
         POD_CANNOT_WATCH,
@@ -26,9 +30,12 @@ final class GroupFaults {
         TWO_NUMBERS_RACE,
         BLOCK_ENDS,
         LOCK_IS_BROKEN,
-        RECORD_IS_DELETED,
+        KEY_IS_DELETED,
         STANDING_CHANGES,
-        CLIENT_HANGS;
+        CLIENT_HANGS,
+        NEW_VERSION_IS_PROBED,
+        SHARD_IS_PAUSED,
+        SHARD_IS_RETRIED;
 
         String text() {
             return "group: " + name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -37,7 +44,6 @@ final class GroupFaults {
 
     private final Pods pods;
     private final GroupPods group;
-    private final Pod administrator;
     private final long restMillisMax;
     private final boolean hasLimits;
     private final boolean hasFailures;
@@ -48,7 +54,6 @@ final class GroupFaults {
     GroupFaults(Pods pods, GroupPods group) {
         this.pods = pods;
         this.group = group;
-        this.administrator = pods.newPod("administrator");
         this.restMillisMax = 1_000L << pods.random().below(4);
         this.hasLimits = pods.random().chance(0.4);
         this.hasFailures = pods.random().chance(0.3);
@@ -120,6 +125,10 @@ final class GroupFaults {
             }
             case POD_STOPS -> group.stop(pod);
             case POD_IS_REPLACED -> replace(pod);
+            case POD_RESTARTS -> {
+                group.kill(pod);
+                group.start(pod.name(), pod.shardCount(), pod.capacity());
+            }
             case POD_STOPS_AT_ONCE -> {
                 GroupPod brief = start();
                 brief.writesLate = pods.random().chance(0.5);
@@ -131,6 +140,7 @@ final class GroupFaults {
                 pods.after(pods.random().below(15_000), () -> pod.isBlind = false);
             }
             case NUMBER_CHANGES -> {
+                group.newVersion();
                 shardCount = anyCount();
                 group.staying().stream().filter(old -> pods.random().chance(0.6)).forEach(this::replace);
             }
@@ -144,17 +154,51 @@ final class GroupFaults {
             case LOCK_IS_BROKEN -> {
                 List<String> locks = group.oracle().locks();
                 if (breaksLocks && !locks.isEmpty()) {
-                    pods.send(administrator,
+                    pods.send(group.administrator(),
                             new Command.BreakLock(Request.NONE, pods.any(locks), 0, "a test"));
                 }
             }
-            case RECORD_IS_DELETED -> group.deleteAnyRecord(administrator);
+            case KEY_IS_DELETED -> group.deleteAnyKey();
             case STANDING_CHANGES ->
                     pod.standing.observe(pods.random().chance(0.2), pods.random().chance(0.5));
             case CLIENT_HANGS -> {
                 pod.hang(true);
                 pods.after(pods.random().below(15_000), () -> pod.hang(false));
             }
+            case NEW_VERSION_IS_PROBED -> {
+                if (group.staying().size() < PODS_MAX) {
+                    group.newVersion();
+                    probe(start());
+                }
+            }
+            case SHARD_IS_PAUSED -> {
+                Integer shard = anyShard();
+                control(Action.PAUSE, shard, ATTEMPTS);
+                pods.after(pods.random().below(15_000), () -> control(Action.RESUME, shard, ATTEMPTS));
+            }
+            case SHARD_IS_RETRIED -> control(Action.RETRY, anyShard(), ATTEMPTS);
+        }
+    }
+
+    /** Null stands for all shards. */
+    private @Nullable Integer anyShard() {
+        return pods.random().chance(0.2) ? null : Integer.valueOf(pods.random().below(shardCount));
+    }
+
+    private void control(Action action, @Nullable Integer shard, int attempts) {
+        if (attempts > 0 && !pods.outside().isHealed() && group.control(action, shard)) {
+            pods.after(pods.random().below(300), () -> control(action, shard, attempts - 1));
+        }
+    }
+
+    /** The pod is ready when it has passed its probe. */
+    private void probe(GroupPod pod) {
+        boolean passes = pod.probe();
+        if (!pods.outside().isHealed()) {
+            pod.standing.observe(false, passes);
+        }
+        if (!passes && group.staying().contains(pod)) {
+            pods.after(1_000, () -> probe(pod));
         }
     }
 

@@ -1,6 +1,11 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
+import dev.synod.group.Assignment;
+import dev.synod.group.GroupReader;
+import dev.synod.group.GroupStatus;
+import dev.synod.group.StoredGroup;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.Cause;
 import dev.synod.state.Claimant;
@@ -9,9 +14,11 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.StateEvent;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>No replica runs more blocks than its limit, and none starts in a copy of a pod.
  *   <li>No replica releases a lock while its block runs, even if that ignores its signal.
  *   <li>A replica that has left has no record and no lock, although its session continues.
+ *   <li>A pause ends only with a resume, with another number, or when the plan is deleted.
  * </ol>
  */
 final class GroupOracle {
@@ -36,6 +44,10 @@ final class GroupOracle {
     /** The keys of the replicas of which any lock was broken. */
     private final TreeSet<String> brokenReplicas = new TreeSet<>();
     private final List<GroupClient> left = new ArrayList<>();
+    /** The plans that a person has sent to resume shards. */
+    private final List<Bytes> resuming = new ArrayList<>();
+    /** Null while the group has no plan. */
+    private @Nullable Assignment assignment;
     private long changedMillis;
 
     GroupOracle(Pods pods, PromiseOracle promises) {
@@ -46,6 +58,20 @@ final class GroupOracle {
     /** When a key or lock of the group last changed. */
     long changedMillis() {
         return changedMillis;
+    }
+
+    /** The group after the chosen log. */
+    StoredGroup stored() {
+        return GroupReader.read(promises.state(), GroupClient.GROUP);
+    }
+
+    boolean hasPause() {
+        return assignment != null && !assignment.paused().isEmpty();
+    }
+
+    /** A person resumes shards by storing this plan. */
+    void resumes(Bytes plan) {
+        resuming.add(plan);
     }
 
     List<String> locks() {
@@ -61,6 +87,11 @@ final class GroupOracle {
                 || event instanceof StateEvent.OfValue value && NAMES.contains(value.key())) {
             changedMillis = pods.nowMillis();
         }
+        if (event instanceof StateEvent.ValuePut put && put.key().equals(GroupClient.PLAN_KEY)) {
+            checkPauses(put.value().value());
+        } else if (event instanceof StateEvent.ValueDeleted gone && gone.key().equals(GroupClient.PLAN_KEY)) {
+            assignment = null;
+        }
         if (!(event instanceof StateEvent.LockLeft ended)) {
             return;
         }
@@ -71,6 +102,29 @@ final class GroupOracle {
         } else if (block != null && block.token == ended.token() && block.relies()) {
             throw new Violation("group-release", block + " runs, but its lock has ended: " + ended.cause());
         }
+    }
+
+    private void checkPauses(Bytes plan) {
+        GroupStatus status = stored().status();
+        pods.outside().note(0, () -> "group: the plan is " + describe(status));
+        Assignment next = status.view().assignment();
+        if (assignment != null && assignment.shardCount() == next.shardCount() && !resuming.contains(plan)) {
+            var resumed = (BitSet) assignment.paused().clone();
+            resumed.andNot(next.paused());
+            if (!resumed.isEmpty()) {
+                throw new Violation("group-paused", "nobody has resumed the shards " + resumed);
+            }
+        }
+        assignment = next;
+    }
+
+    private static List<String> describe(GroupStatus status) {
+        return IntStream.range(0, status.shardCount()).mapToObj(shard -> {
+            GroupStatus.OfShard row = status.of(shard);
+            return shard + " " + row.state() + " " + row.target() + (row.isTrial() ? " on trial" : "")
+                    + (row.failures() > 0 ? " failures=" + row.failures() : "")
+                    + (row.crashes() > 0 ? " crashes=" + row.crashes() : "");
+        }).toList();
     }
 
     void started(Block block) {

@@ -58,7 +58,7 @@ final class GroupPod implements SessionOwner {
         this.maxShards = maxShards;
         this.times = times;
         this.standing = new PodStanding(() -> pods.outside().facts().nowNanos());
-        standing.probe().add(nanos -> current == null ? "it has no replica" : current.claim().problem(nanos));
+        standing.probe().add(() -> current == null ? "it has no replica" : current.claim().problem());
         this.session = open();
     }
 
@@ -145,6 +145,11 @@ final class GroupPod implements SessionOwner {
             current.abandon();
             join();
         }
+    }
+
+    @Override
+    public String identity(Pod process) {
+        return name;
     }
 
     @Override

@@ -1,13 +1,19 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.group.BlockEnd;
+import dev.synod.group.GroupControl;
+import dev.synod.group.GroupControl.Action;
 import dev.synod.group.GroupOwner.Signal;
 import dev.synod.group.GroupOwner.Warning;
-import dev.synod.group.GroupReader;
+import dev.synod.group.GroupStatus;
+import dev.synod.group.Planner;
 import dev.synod.group.Replica;
-import dev.synod.group.ReplicaDetails;
 import dev.synod.group.ReplicaState;
 import dev.synod.group.ReplicaTimes;
+import dev.synod.group.ShardState;
+import dev.synod.group.StoredGroup;
+import dev.synod.simulation.check.Violation;
+import dev.synod.simulation.coordination.CoordinationMember;
 import dev.synod.state.Command;
 import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
@@ -15,18 +21,22 @@ import dev.synod.state.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pods of the group, and what their blocks do. In the second phase all blocks work. The group must then
- * come to rest, and leave nothing behind when all pods have left it.
+ * come to rest, and leave nothing behind when all pods have left it. If they die, the plan outlasts them by
+ * 15 minutes.
  */
 final class GroupPods {
-    /** Replicas remember failures and deaths for minutes. */
-    static final long FINISH_NANOS = 480_000_000_000L;
+    static final String OUTLASTS = "plan ends 15 minutes after its replicas";
     static final BlockEnd RETURNED = new BlockEnd.Returned();
     static final BlockEnd FAILED = new BlockEnd.Failed("a test");
 
+    /** Backoffs last for minutes. */
+    private static final long FINISH_NANOS = 480_000_000_000L;
+    private static final long OUTLAST_MILLIS = 900_000;
     private static final long QUIET_MILLIS = 6_000;
     private static final long CHECK_MILLIS = 500;
 
@@ -34,10 +44,15 @@ final class GroupPods {
     private final PromiseOracle promises;
     private final GroupOracle oracle;
     private final MoveOracle moves;
+    private final Pod administrator;
     /** The pods that were neither stopped nor killed. */
     private final List<GroupPod> staying = new ArrayList<>();
     private int lastNumber;
+    private int version;
     private boolean hasRested;
+    private boolean mayOutlast;
+    /** When all pods were killed in the second phase; null if they were not. */
+    private @Nullable Long killedMillis;
     private @Nullable String unfinished = "the group was not checked yet";
     /** The times of the pods that start next. */
     ReplicaTimes times = ReplicaTimes.DEFAULT;
@@ -51,6 +66,7 @@ final class GroupPods {
         this.promises = promises;
         this.oracle = new GroupOracle(pods, promises);
         this.moves = new MoveOracle(pods, promises, staying);
+        this.administrator = pods.newPod("administrator");
         promises.onEvent(event -> {
             oracle.happened(event);
             moves.happened(event);
@@ -66,6 +82,10 @@ final class GroupPods {
         return moves;
     }
 
+    Pod administrator() {
+        return administrator;
+    }
+
     List<GroupPod> staying() {
         return List.copyOf(staying);
     }
@@ -76,15 +96,25 @@ final class GroupPods {
 
     /** The greatest number of locks of shards that one replica holds, also while their work pauses. */
     int largestShare() {
-        return GroupReader.read(promises.state(), GroupClient.GROUP).replicas().stream()
-                .mapToInt(replica -> replica.held().cardinality()).max().orElse(0);
+        return oracle.stored().replicas().stream().mapToInt(replica -> replica.held().cardinality()).max()
+                .orElse(0);
+    }
+
+    /** The pods that start from now on have another version. */
+    void newVersion() {
+        version++;
     }
 
     GroupPod start(int shardCount, int maxShards) {
         // The name decides ties in the plan, and a new pod can have any name.
-        String name = "pod-" + (char) ('a' + pods.random().below(26)) + ++lastNumber;
+        return start("pod-" + (char) ('a' + pods.random().below(26)) + ++lastNumber, shardCount, maxShards);
+    }
+
+    GroupPod start(String name, int shardCount, int maxShards) {
         var pod = new GroupPod(pods, this, promises, name, shardCount, maxShards, times);
-        note(pod + " starts with " + shardCount + " shards, at most " + maxShards);
+        pod.standing.observeVersion("v" + version);
+        note(pod + " starts with version " + version + " and " + shardCount + " shards, at most "
+                + maxShards);
         staying.add(pod);
         return pod;
     }
@@ -102,13 +132,31 @@ final class GroupPods {
         pod.kill();
     }
 
-    /** Anybody with the right to write can do that. */
-    void deleteAnyRecord(Pod client) {
+    /** Deletes the record of a replica, or the plan. Anybody with the right to write can do that. */
+    void deleteAnyKey() {
         List<String> keys = oracle.keys();
         if (!keys.isEmpty()) {
             var delete = new Operation.Delete(KeyRange.of(pods.any(keys)));
-            pods.send(client, Command.Commit.of(Request.NONE, delete));
+            pods.send(administrator, Command.Commit.of(Request.NONE, delete));
         }
+    }
+
+    /**
+     * Makes one attempt to act on a shard, or with null on all. It fails if the plan changes meanwhile.
+     * Returns whether there was anything to change.
+     */
+    boolean control(Action action, @Nullable Integer shard) {
+        GroupControl.Result result = GroupControl.apply(oracle.stored(), action, shard);
+        Command.Commit write = result instanceof GroupControl.Result.Change change ? change.write() : null;
+        if (write == null) {
+            return false;
+        }
+        if (action == Action.RESUME && write.success().getFirst() instanceof Operation.Put put) {
+            oracle.resumes(put.value());
+        }
+        note("somebody asks for " + action + " of " + (shard == null ? "all shards" : shard));
+        pods.send(administrator, write);
+        return true;
     }
 
     private void note(String text) {
@@ -162,27 +210,41 @@ final class GroupPods {
         if (pods.nowMillis() - oracle.changedMillis() < QUIET_MILLIS) {
             return "the group still writes";
         }
-        List<Replica> shown = GroupReader.read(promises.state(), GroupClient.GROUP).replicas();
-        if (shown.size() != staying.size()) {
-            return "the pods " + staying + " are shown as " + shown;
+        StoredGroup stored = oracle.stored();
+        if (stored.replicas().size() != staying.size()) {
+            return "the pods " + staying + " are shown as " + stored.replicas();
         }
-        for (Replica replica : shown) {
-            ReplicaDetails details = replica.record().details();
-            if (details == null) {
-                return "a replica has no record: " + replica;
-            }
-            // A failure is remembered for as long as nobody has the capacity to try its shard again.
-            boolean forgets = blocks().stream().anyMatch(block -> block.shardCount() == replica.shardCount()
-                    && replica.record().failed().get(block.shard));
-            boolean remembers = !details.suspects().isEmpty() || !details.lent().isEmpty()
-                    || !details.absent().isEmpty() || details.followed().votes() > moves
-                            .votesFor(details.followed().shardCount());
-            if (replica.state() != ReplicaState.SETTLED || forgets || remembers
+        GroupStatus status = stored.status();
+        for (Replica replica : stored.replicas()) {
+            if (replica.record().facts().report() == null || replica.state() != ReplicaState.SETTLED
                     || !replica.record().stuck().isEmpty() || !replica.awaited().isEmpty()) {
                 return "a replica is shown as " + replica;
             }
         }
-        return imbalance();
+        // A failure is remembered for as long as nobody has the capacity to try its shard again.
+        for (Block block : blocks()) {
+            if (block.shardCount() != status.shardCount()) {
+                return block + " runs, but the plan has " + status.shardCount() + " shards";
+            }
+            GroupStatus.OfShard row = status.of(block.shard);
+            if (row.state() != ShardState.RUNNING || row.hasDetails() || row.crashes() > 0) {
+                return block + " is shown as " + row;
+            }
+        }
+        String imbalance = imbalance();
+        return imbalance == null && hasPodWithShards() && isWritePending()
+                ? "the plan will change by itself"
+                : imbalance;
+    }
+
+    private boolean hasPodWithShards() {
+        return staying.stream().anyMatch(pod -> pod.shardCount() != 0);
+    }
+
+    /** The status does not show all deadlines of a plan. */
+    private boolean isWritePending() {
+        return Planner.plan(promises.state(), GroupClient.GROUP, CoordinationMember.distantMillis())
+                .write() != null;
     }
 
     /** How the blocks differ from an even division of the number that most pods ask for; null if not. */
@@ -224,12 +286,49 @@ final class GroupPods {
                 pod.hang(false);
             }
         }
-        unfinished = hasRested ? oracle.remains() : unrest();
-        if (!hasRested && unfinished == null) {
-            hasRested = true;
-            unfinished = "the pods have not left yet";
-            staying().forEach(this::stop);
+        if (oracle.hasPause()) {
+            control(Action.RESUME, null);
+            unfinished = "a shard is paused";
+        } else if (hasRested) {
+            checkRemains();
+        } else {
+            unfinished = unrest();
+            if (unfinished == null) {
+                endPods();
+            }
         }
+    }
+
+    private void endPods() {
+        hasRested = true;
+        unfinished = "the pods have not left yet";
+        GroupStatus status = oracle.stored().status();
+        // The last pod may have died in the first phase, or may leave a crashing shard behind.
+        mayOutlast = !hasPodWithShards() || IntStream.range(0, status.shardCount())
+                .anyMatch(shard -> status.state(shard) == ShardState.CRASHING);
+        if (!mayOutlast && pods.theme() == Theme.BALANCE && pods.random().chance(0.1)) {
+            mayOutlast = true;
+            killedMillis = pods.nowMillis();
+            staying().forEach(this::kill);
+        }
+        staying().forEach(this::stop);
+    }
+
+    private void checkRemains() {
+        unfinished = oracle.remains();
+        if (unfinished == null && killedMillis != null) {
+            long millis = pods.nowMillis() - killedMillis;
+            if (Math.abs(millis - OUTLAST_MILLIS) > 60_000) {
+                throw new Violation("group-abandoned", "the plan has ended " + millis + " ms after its pods");
+            }
+            pods.count(OUTLASTS);
+            killedMillis = null;
+        }
+    }
+
+    /** How long the second phase may take. */
+    long finishNanos() {
+        return FINISH_NANOS + (mayOutlast ? OUTLAST_MILLIS * 1_000_000 : 0);
     }
 
     /** What is missing in the second phase; null if nothing is. */

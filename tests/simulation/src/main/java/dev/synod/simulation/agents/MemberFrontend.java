@@ -293,7 +293,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         }
 
         void show(Frame.WatchGroup request) {
-            socket.send(new Frame.View(request.id(), GroupReader.read(member().state(), request.name())));
+            socket.send(new Frame.View(request.id(),
+                    GroupReader.read(member().state(), request.name()).status().view()));
         }
 
         void callAfterRead(Frame.Call call) {

@@ -94,7 +94,8 @@ final class MoveOracle {
     }
 
     void happened(StateEvent event) {
-        if (event instanceof StateEvent.ValuePut put && GroupNames.isOfGroup(put.key())) {
+        if (event instanceof StateEvent.ValuePut put && GroupNames.isOfGroup(put.key())
+                && !put.key().equals(GroupClient.PLAN_KEY)) {
             foundedMillis = joinedMillisByKey.isEmpty() ? pods.nowMillis() : foundedMillis;
             joinedMillisByKey.putIfAbsent(put.key(), pods.nowMillis());
         } else if (event instanceof StateEvent.ValueDeleted deleted) {

@@ -4,6 +4,11 @@ import dev.synod.claim.CallError;
 
 /** Uses the session of an {@link Application} for one purpose, as a stream of {@code Hold} does. */
 interface SessionOwner {
+    /** The identity of the session that this process opens. */
+    default String identity(Pod process) {
+        return process.toString();
+    }
+
     /** Where the session opens or continues. */
     Sidecar sidecar();
 

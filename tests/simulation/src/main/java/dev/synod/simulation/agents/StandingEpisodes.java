@@ -4,6 +4,7 @@ import static dev.synod.simulation.agents.GroupEpisodes.require;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The episodes of {@link GroupEpisodes} with pods that are copies, or not ready. */
 final class StandingEpisodes {
@@ -88,28 +89,42 @@ final class StandingEpisodes {
         });
     }
 
-    /** The probe of a broken version never passes, and that of a good one does. A trial takes one shard. */
+    /**
+     * The probe of a new version needs the share of an old pod. It never passes if all shards are broken
+     * there, or the second one that it gets.
+     */
     void rollOutWithProbe() {
+        int share = episodes.shardCount() / group.staying().size();
+        group.newVersion();
         GroupPod next = unready(episodes.start());
-        boolean isBroken = pods.random().chance(0.5);
+        int firstBroken = pods.any(List.of(0, 0, 1, Integer.MAX_VALUE, Integer.MAX_VALUE));
+        List<Integer> tried = new ArrayList<>();
         group.work = block -> {
-            if (isBroken && block.pod() == next) {
+            if (block.pod() != next) {
+                return;
+            }
+            tried.add(block.shard);
+            if (firstBroken == 0 || tried.size() > firstBroken && tried.get(firstBroken) == block.shard) {
                 block.endAfter(pods.random().below(3_000), GroupPods.FAILED);
             }
         };
-        probe(next, isBroken, 40);
+        probe(next, 40, passes -> {
+            // Further trials follow after 1, 4 and 16 s.
+            boolean isRight = tried.size() > firstBroken
+                    ? !passes && tried.size() <= (firstBroken == 0 ? 4 : share + 4)
+                    : passes && tried.size() >= share && tried.size() <= share + 1;
+            require(isRight, "group-probe",
+                    "the probe of " + next + " gives " + passes + " after the shards " + tried);
+        });
     }
 
-    private void probe(GroupPod pod, boolean isBroken, int seconds) {
+    private void probe(GroupPod pod, int seconds, Consumer<Boolean> check) {
         boolean passes = pod.probe();
         if (!passes && seconds > 0) {
-            episodes.after(1_000, () -> probe(pod, isBroken, seconds - 1));
+            episodes.after(1_000, () -> probe(pod, seconds - 1, check));
             return;
         }
-        List<Block> tried = group.moves().started().stream().filter(block -> block.pod() == pod).toList();
-        // Further trials follow after 10 and 20 s.
-        require(passes != isBroken && !tried.isEmpty() && tried.size() <= (isBroken ? 3 : 1),
-                "group-probe", "the probe of " + pod + " gives " + passes + " after " + tried);
+        check.accept(passes);
         group.stop(pod);
         episodes.cure();
     }

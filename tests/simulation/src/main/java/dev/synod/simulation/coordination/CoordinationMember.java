@@ -6,6 +6,7 @@ import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Deadlines;
 import dev.synod.member.Failure;
+import dev.synod.member.GroupPlanning;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
 import dev.synod.member.MemberEvent;
@@ -21,6 +22,7 @@ import dev.synod.paxos.Role;
 import dev.synod.paxos.Snapshot;
 import dev.synod.paxos.SnapshotRef;
 import dev.synod.paxos.WalRecord;
+import dev.synod.simulation.check.Violation;
 import dev.synod.simulation.driver.Effect;
 import dev.synod.simulation.driver.ReplicaView;
 import dev.synod.simulation.driver.SnapshotStore;
@@ -40,6 +42,7 @@ import dev.synod.state.StateMachine;
 import dev.synod.state.pages.PagePool;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -65,6 +68,8 @@ public final class CoordinationMember
     private static final int GATHERED_MAX = 6;
     private static final long GATHER_NANOS = 5_000_000;
     private static final int WAITING_BYTES_MAX = 8 << 20;
+    private static final long WALL_MILLIS = 1_700_000_000_000L;
+    private static final long MILLISECOND_NANOS = 1_000_000;
 
     private final Machine machine;
     private final Knobs knobs;
@@ -83,6 +88,9 @@ public final class CoordinationMember
     private long lastId;
     private boolean stepping;
     private long gatheredUntilNanos = Long.MAX_VALUE;
+    /** How far the time of day is ahead of the monotonic clock. */
+    private long wallAheadMillis = WALL_MILLIS;
+    private boolean mustTellTime;
 
     /** A command of the operator that waits for its answer. */
     private record OfOperator(long id, Admin command) {}
@@ -97,6 +105,26 @@ public final class CoordinationMember
     }
 
     // ---- start --------------------------------------------------------------------------------------------
+
+    /**
+     * Lets the member know the time of day from its first step on. Only then does it plan groups.
+     *
+     * @param millis the time that it shows now, counted from the beginning of the run
+     */
+    public void setTimeOfDay(long millis) {
+        wallAheadMillis = WALL_MILLIS + millis - machine.nowNanos() / MILLISECOND_NANOS;
+        mustTellTime = true;
+    }
+
+    /** The event that tells the member the current time of day. */
+    MemberEvent timeOfDay() {
+        return new MemberEvent.WallClock(wallAheadMillis + machine.nowNanos() / MILLISECOND_NANOS);
+    }
+
+    /** A time of day that no member reaches in a run. */
+    public static long distantMillis() {
+        return WALL_MILLIS + 86_400_000;
+    }
 
     @Override
     public void start() {
@@ -354,6 +382,10 @@ public final class CoordinationMember
                 inbox.clear();
                 break;
             }
+            if (mustTellTime) {
+                mustTellTime = false;
+                inbox.addFirst(timeOfDay());
+            }
             List<MemberEvent> events = List.copyOf(inbox);
             inbox.clear();
             effects.clear();
@@ -364,6 +396,12 @@ public final class CoordinationMember
     }
 
     private void carryOut(Member running) {
+        for (Object output : effects.partOutput()) {
+            if (output instanceof GroupPlanning.Failed(String group, RuntimeException bug)) {
+                throw new Violation("group-planner", "the planner of " + group + " has thrown " + bug + " at "
+                        + Arrays.stream(bug.getStackTrace()).limit(8).toList());
+            }
+        }
         if (effects.isOutdated()) {
             machine.count(LevelOracle.OUTDATED);
             machine.halt(String.valueOf(effects.fault()));

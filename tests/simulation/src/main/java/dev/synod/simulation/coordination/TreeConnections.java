@@ -37,7 +37,6 @@ final class TreeConnections {
     private static final int REQUEST_BYTES = 60;
     private static final double ADMINISTRATES = 0.03;
     /** Some time in 2023. */
-    private static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final long MILLISECOND_NANOS = 1_000_000;
 
     /** A request of a client that wants to connect. */
@@ -156,7 +155,7 @@ final class TreeConnections {
                 : AppCommands.attach(caller.ask);
         long id = owner.newId();
         callers.put(id, caller);
-        owner.happened(new MemberEvent.WallClock(WALL_MILLIS + machine.nowNanos() / MILLISECOND_NANOS));
+        owner.happened(owner.timeOfDay());
         owner.happened(new MemberEvent.Attach(id, command, timeout()));
     }
 
