@@ -44,7 +44,8 @@ public record StoredBinding(Names cluster, Instant created, State state, @Nullab
         CoordinationBinding bare = new CoordinationBinding();
         bare.setMetadata(new ObjectMetaBuilder().withNamespace(meta.getNamespace()).withName(meta.getName())
                 .withUid(meta.getUid()).withResourceVersion(meta.getResourceVersion())
-                .withGeneration(meta.getGeneration()).withDeletionTimestamp(meta.getDeletionTimestamp())
+                .withGeneration(meta.getGeneration()).withCreationTimestamp(meta.getCreationTimestamp())
+                .withDeletionTimestamp(meta.getDeletionTimestamp())
                 .withAdditionalProperties(meta.getAdditionalProperties()).build());
         bare.setSpec(binding.getSpec());
         bare.setStatus(binding.getStatus());

@@ -24,6 +24,7 @@ import dev.synod.operator.plan.Latch;
 import dev.synod.operator.queue.Task;
 import dev.synod.operator.sources.ClusterOffer;
 import dev.synod.operator.sources.Sources;
+import dev.synod.operator.sources.StoredBinding;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -91,7 +92,9 @@ final class BindingPassTest {
         Sources sources = new Sources(new Watched.Scope(api.client, Set.of(), new SimpleMeterRegistry()));
         var tools = new BindingPass.Tools(new BindingKeeper(ApiClients.withoutRetries(api.client)),
                 keepers.agents(), sources, true);
-        return new BindingPass(tools, binding, now).run(cluster == null ? null : ClusterOffer.of(cluster));
+        // The operator passes only what it has remembered of a binding.
+        return new BindingPass(tools, StoredBinding.of(binding).binding(), now)
+                .run(cluster == null ? null : ClusterOffer.of(cluster));
     }
 
     private CoordinationBindingStatus pass(@Nullable CoordinationCluster cluster) {
