@@ -3,6 +3,7 @@ package dev.synod.operator.model;
 import dev.synod.crd.Labels;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The ConfigMap that remembers the Synod namespace of each team, also of a removed one. It has a line
  * {@code NAMESPACE SYNOD-NAMESPACE} for a separate team, and {@code NAMESPACE} for any other. A second
  * field lists the teams that came with restored data, and whose Synod namespace is not known yet.
+ *
+ * <p>A team that gets another Synod namespace leaves its values in the previous one. That one gets a line
+ * like that of a removed team, under a name that begins with {@code -}, which no team can have.
  *
  * <p>The values of a team outlive the cluster, on volumes and in backups. So the ConfigMap has no owner, and
  * none of the labels by which a restore leaves out the objects of the operator, or Argo CD prunes them.
@@ -65,7 +69,11 @@ public final class TeamRecord {
         Map<String, Optional<String>> teams = new LinkedHashMap<>();
         current.accepted().allow()
                 .forEach(team -> teams.put(team.namespace(), Optional.ofNullable(team.synodNamespace())));
-        earlier.forEach(teams::putIfAbsent);
+        earlier.forEach((team, own) -> {
+            if (!teams.computeIfAbsent(team, _ -> own).equals(own) && own.isPresent()) {
+                teams.putIfAbsent("-" + HexFormat.of().toHexDigits(own.get().hashCode()), own);
+            }
+        });
         String lines = teams.entrySet().stream().limit(TEAMS_MAX)
                 .map(team -> team.getKey() + team.getValue().map(own -> " " + own).orElse("") + "\n")
                 .collect(Collectors.joining());

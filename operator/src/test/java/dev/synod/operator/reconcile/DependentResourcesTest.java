@@ -182,6 +182,16 @@ final class DependentResourcesTest {
     }
 
     @Test
+    void theNamesThatATeamHasLeftStayClosedAndGoToNoNewTeam() {
+        listedByTheLastRelease();
+        allowedAfterPass(teams(RULES, "a", "b, synodNamespace: x"));
+        allowedAfterPass(teams(RULES, "a", "b, synodNamespace: z"));
+
+        assertThat(allowedAfterPass(teams(RULES, "a", "b", "x")))
+                .isEqualTo(Map.of("a", "a", "b", "b z", "x", "x team.x", "-", "- x"));
+    }
+
+    @Test
     void aLostRecordReturnsFromTheListOrFromTheStatus() {
         isCreated(teams("", "a"));
         allowedAfterPass(teams("", "a, synodNamespace: x"));
