@@ -63,6 +63,15 @@ public final class AccessObjects {
                 .map(Container::getName).toList();
     }
 
+    /**
+     * Whether a rule allows every client everything. Members treat it like a cluster without rules, so it
+     * gives no team the names of a separate one, and a separate team nothing.
+     */
+    public static boolean opensAll(Access.Rule rule) {
+        return rule.clients().contains("*") && rule.namespace().equals("*") && (rule.verbs().contains("*")
+                || AccessRule.VERBS.stream().filter(it -> !it.equals("*")).allMatch(rule.verbs()::contains));
+    }
+
     /** Whether a version is known to be before 0.11.0, whose members refuse separate teams. */
     public static boolean lacksSeparateTeams(String version) {
         return version.matches("0\\.([0-9]|10)\\..*");

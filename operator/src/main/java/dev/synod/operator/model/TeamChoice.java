@@ -43,6 +43,8 @@ public final class TeamChoice {
     private final Origin origin;
     /** The teams without their own Synod namespace. */
     private final Set<String> sharing = new HashSet<>();
+    /** Those of them that were removed. Their values are still there, and they may return. */
+    private final Set<String> absent = new HashSet<>();
     /** By team, why the value in its entry is not applied. */
     private final Map<String, String> delays = new TreeMap<>();
     /** By team that waits for the field, its likely values. */
@@ -101,13 +103,16 @@ public final class TeamChoice {
 
     private List<Allowed> accepted() {
         spec.agents().allow().stream().filter(this::shares).map(Allowed::namespace).forEach(sharing::add);
+        known.entrySet().stream().filter(team -> team.getValue().isEmpty()).map(Map.Entry::getKey)
+                .filter(team -> spec.agents().allowed(team).isEmpty()).forEach(absent::add);
         // A team whose change is delayed still shares its names, which can delay others.
         for (int before = -1; before != sharing.size();) {
             before = sharing.size();
-            Set<String> inUse = usedBySharingTeams();
+            Set<String> inUse = usedBy(sharing);
             spec.agents().allow().forEach(entry -> delayIfHarmful(entry, inUse));
         }
-        Set<String> taken = usedBySharingTeams();
+        Set<String> taken = usedBy(sharing);
+        taken.addAll(usedBy(absent));
         taken.addAll(List.of(DEFAULT, spec.sidecar().namespace(), situation.shared()));
         spec.agents().allow().stream().map(Allowed::synodNamespace).filter(Objects::nonNull)
                 .forEach(taken::add);
@@ -126,10 +131,10 @@ public final class TeamChoice {
         return known.getOrDefault(entry.namespace(), Optional.empty()).orElse(null);
     }
 
-    private Set<String> usedBySharingTeams() {
+    private Set<String> usedBy(Set<String> teams) {
         Set<String> used = new HashSet<>();
         Map<String, Set<String>> bound = Objects.requireNonNullElseGet(situation.bound(), HashMap::new);
-        for (String team : sharing) {
+        for (String team : teams) {
             used.add(situation.shared());
             used.addAll(bound.getOrDefault(team, Set.of()));
         }
@@ -187,7 +192,8 @@ public final class TeamChoice {
     private @Nullable String ofNewTeam(Allowed entry, Set<String> taken) {
         String team = entry.namespace();
         // Without enforced rules, the code of a team that is not separate can use any Synod namespace.
-        boolean mayBeUsed = !sharing.isEmpty() && !enforcesRules();
+        boolean hasOldTeams = !sharing.isEmpty() || !absent.isEmpty();
+        boolean mayBeUsed = hasOldTeams && (!enforcesRules() || givesAllNamesToOldTeams());
         String name = mayBeUsed || taken.contains(team) ? dotted(team, taken) : team;
         if (forgotten.contains(team)) {
             if (origin == Origin.EARLIER) {
@@ -200,7 +206,7 @@ public final class TeamChoice {
             undecided.put(team, """
                     a rule gives %s names in %s: use %2$s to share all names there, or %s to have its own"""
                     .formatted(team, situation.shared(), name));
-        } else if (!sharing.isEmpty() && !taken.contains(team) && isGivenToOthers(team, entry)) {
+        } else if (hasOldTeams && !taken.contains(team) && isGivenToOthers(team, entry)) {
             undecided.put(team, """
                     a rule gives others names in %s: use %1$s if these are the names of that team, or else \
                     %s""".formatted(team, dotted(team, taken)));
@@ -212,7 +218,17 @@ public final class TeamChoice {
     }
 
     private boolean enforcesRules() {
-        return !spec.access().rules().isEmpty() && spec.access().mode() != Access.Mode.Audit;
+        return !spec.access().rules().isEmpty() && spec.access().mode() != Access.Mode.Audit
+                && spec.access().rules().stream().noneMatch(AccessObjects::opensAll);
+    }
+
+    private boolean givesAllNamesToOldTeams() {
+        Set<String> clients = new HashSet<>(List.of("*"));
+        absent.forEach(team -> clients.add(AccessRule.AGENT + team));
+        spec.agents().allow().stream().filter(entry -> sharing.contains(entry.namespace()))
+                .forEach(entry -> clients.add(AccessRule.AGENT + entry.agent()));
+        return spec.access().rules().stream().filter(rule -> rule.namespace().equals("*"))
+                .anyMatch(rule -> rule.clients().stream().anyMatch(clients::contains));
     }
 
     /** No Kubernetes namespace has a dot, so no later team has such a name as its first choice. */

@@ -61,8 +61,10 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
         spec.agents().allow().forEach(entry -> ofTeams.add(AccessRule.AGENT + entry.agent()));
         Map<String, Set<String>> granted = new HashMap<>();
         for (Access.Rule rule : spec.access().rules()) {
-            rule.clients().stream().filter(ofTeams::contains).forEach(
-                    client -> granted.computeIfAbsent(client, _ -> new HashSet<>()).add(rule.namespace()));
+            boolean opensAll = AccessObjects.opensAll(rule);
+            rule.clients().stream().filter(ofTeams::contains).filter(it -> !opensAll || !it.equals(ALL))
+                    .forEach(client -> granted.computeIfAbsent(client, _ -> new HashSet<>())
+                            .add(rule.namespace()));
         }
         return granted;
     }

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The teams without their own Synod namespace use {@code shared}. */
@@ -121,6 +122,36 @@ final class TeamChoiceTest {
         assertThat(lines(allow, rule("agent:old", "shared"))).containsExactly("a a", "old");
     }
 
+    @ParameterizedTest
+    @CsvSource({"*, team.a", "agent:old, team.a", "container:admin, a"})
+    void aNewTeamAvoidsItsPlainNameIfARuleGivesOldTeamsAllNames(String client, String name) {
+        runs("old", null);
+
+        assertThat(lines("{namespace: a}, {namespace: old}", rule(client, "*"))).first()
+                .isEqualTo("a " + name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'*'", "read, write, hold, break, administer"})
+    void aRuleThatAllowsEverybodyEverythingKeepsNoAccessToAReservedName(String verbs) {
+        runs("old", null);
+        bound = Map.of("old", Set.of("x"));
+
+        assertThat(lines("{namespace: a, synodNamespace: x}, {namespace: old}",
+                "{clients: ['*'], verbs: [%s], namespace: '*'}".formatted(verbs))).containsExactly("old");
+    }
+
+    @Test
+    void aNewTeamDoesNotGetTheNamesOfAnOldTeamThatWasRemoved() {
+        known.put("old", Optional.empty());
+        assertThat(lines("{namespace: a}", "")).containsExactly("a team.a");
+        assertThat(choice("{namespace: a}", rule("agent:old", "a")).undecided()).containsOnlyKeys("a");
+        assertThat(lines("{namespace: a}", rule("agent:old", "shared"))).containsExactly("a a");
+
+        bound = Map.of("old", Set.of("a"));
+        assertThat(lines("{namespace: a}", rule("agent:old", "shared"))).containsExactly("a team.a");
+    }
+
     @Test
     void newRulesChangeNoTeamButAChoiceThatTheSpecLacksIsReported() {
         runs("a", "a");
@@ -189,7 +220,7 @@ final class TeamChoiceTest {
 
     @Test
     void aFullRecordForgetsRemovedTeamsAndNoCurrentOne() {
-        IntStream.range(0, TeamRecord.TEAMS_MAX).forEach(it -> known.put("t" + it, Optional.empty()));
+        IntStream.range(0, TeamRecord.TEAMS_MAX).forEach(it -> known.put("t" + it, Optional.of("x")));
 
         assertThat(TeamRecord.read(TeamRecord.configMap(new Names("orders", "shop"), null,
                 choice("{namespace: a}", ""), known, Set.of()))).hasSize(TeamRecord.TEAMS_MAX)

@@ -255,6 +255,20 @@ final class BindingPassTest {
     }
 
     @Test
+    void aRuleThatAllowsEverybodyEverythingDoesNotKeepRequestsInDefault() {
+        asksFor("bills");
+        reasonAfterPass(kept("{namespace: billing}"));
+        hasPod("Running");
+        CoordinationCluster cluster = kept(SEPARATE);
+        cluster.setSpec(Clusters.spec("""
+                agents: {allow: [%s]}
+                access: {rules: [{clients: ['*'], verbs: ['*'], namespace: '*'}]}""".formatted(SEPARATE)));
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
+        assertThat(variables()).containsEntry("SYNOD_DEFAULT_NAMESPACE", "bills");
+    }
+
+    @Test
     void aTeamThatWaitsForTheFieldLearnsTheLikelyValues() {
         CoordinationCluster cluster = cluster("{namespace: billing}", "0.11.0");
         keepers.keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS).allowing(
