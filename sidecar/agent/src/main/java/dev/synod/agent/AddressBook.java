@@ -86,7 +86,7 @@ final class AddressBook {
         return false;
     }
 
-    /** For a member without a roster, only its certificate decides. */
+    /** For a member that has no cluster yet, only its certificate decides. */
     boolean isOfOtherCluster(Link link) {
         return !known.cluster().isEmpty() && !link.roster().cluster().isEmpty() && !isOfKnownCluster(link);
     }

@@ -274,7 +274,7 @@ final class Links {
 
     /** Without reports, only lookups keep the addresses current for the time when DNS fails. */
     private void refresh() {
-        if (!book.followsReports() || used != null && used.roster().cluster().isEmpty()) {
+        if (!book.followsReports()) {
             book.lookUp();
         }
         refresh.set(agent.afterAbout(times.refreshNanos()));

@@ -15,6 +15,6 @@ import java.util.List;
  */
 public record Roster(String cluster, String member, String address, List<Target> voters, boolean healthy,
         int agents, boolean crowded) {
-    /** Stands for the report of a member before release 0.7.0, which sends none. */
+    /** Stands for a roster that has not arrived yet. */
     public static final Roster NONE = new Roster("", "", "", List.of(), false, 0, false);
 }

@@ -46,8 +46,8 @@ final class LinksTest {
     }
 
     @Test
-    void membersThatSendNoRosterAreFoundAtTheAddressesOfTheLastLookup() {
-        network.members.forEach(member -> member.sendsRoster = false);
+    void membersThatReportNoAddressesAreFoundAtTheAddressesOfTheLastLookup() {
+        network.members.forEach(member -> member.reportsVoters = false);
         start("a", "b", "c");
         for (Member other : network.others()) {
             other.address = "new-" + other.name;

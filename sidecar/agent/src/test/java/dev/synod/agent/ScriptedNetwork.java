@@ -17,7 +17,7 @@ final class ScriptedNetwork {
         String cluster = "ours";
         boolean ready = true;
         boolean answersProbes = true;
-        boolean sendsRoster = true;
+        boolean reportsVoters = true;
         boolean crowded;
         long tripNanos;
         int otherAgents;
@@ -87,9 +87,9 @@ final class ScriptedNetwork {
         List<Target> voters = members.stream().filter(voter -> voter.cluster.equals(member.cluster))
                 .map(voter -> new Target(voter.name, voter.address)).toList();
         int agents = member.otherAgents + (int) links.values().stream().filter(member::equals).count();
-        var roster = new Roster(member.cluster, member.name, member.address, voters, healthy, agents,
-                member.crowded);
-        agent.accept(0L, new LinkEvent.Listed(link, member.sendsRoster ? roster : Roster.NONE));
+        var roster = new Roster(member.cluster, member.name, member.address,
+                member.reportsVoters ? voters : List.of(), healthy, agents, member.crowded);
+        agent.accept(0L, new LinkEvent.Listed(link, roster));
         agent.accept(0L, new LinkEvent.Reported(link, member.ready));
     }
 

@@ -77,9 +77,7 @@ public final class Link {
                 end -> events.accept(new LinkEvent.Broke(number, end)));
         ask(RosterServiceGrpc.getWatchRosterMethod(), WatchRosterRequest.getDefaultInstance(),
                 roster -> events.accept(new LinkEvent.Listed(number, roster(roster))),
-                end -> events.accept(end.status().getCode() == Status.Code.UNIMPLEMENTED
-                        ? new LinkEvent.Listed(number, Roster.NONE)
-                        : new LinkEvent.Broke(number, end)));
+                end -> events.accept(new LinkEvent.Broke(number, end)));
     }
 
     private ManagedChannel connect() {

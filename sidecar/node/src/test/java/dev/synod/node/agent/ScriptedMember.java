@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.GetSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.node.FixedRoster;
 import dev.synod.node.socket.Sockets;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -49,6 +50,7 @@ final class ScriptedMember implements AutoCloseable {
                     .permitKeepAliveTime(1, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
                     .addService(health()).addService(sessions()).addService(locks())
+                    .addService(new FixedRoster())
                     .build().start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.FixedRoster;
 import dev.synod.node.Form;
 import dev.synod.node.InMemoryCoordinator;
 import dev.synod.node.agent.Agent;
@@ -147,7 +148,7 @@ public final class ServedCoordinator implements AutoCloseable {
 
     /** Starts a server for agents in front of a member. */
     public Server serveAgents(NativeApi member, List<ServerInterceptor> roleChecks) {
-        return listen(0, builder -> member.serveAgentsBy(builder,
+        return listen(0, builder -> member.serveAgentsBy(builder.addService(new FixedRoster()),
                 service -> ServerInterceptors.intercept(service, roleChecks)));
     }
 
