@@ -201,11 +201,6 @@
             <artifactId>awaitility</artifactId>
             <scope>test</scope>
         </dependency>
-        <!-- Logs of tests go nowhere. -->
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-nop</artifactId>
-        </dependency>
         <!-- Finds the files of the repository. -->
         <dependency>
             <groupId>dev.synod</groupId>

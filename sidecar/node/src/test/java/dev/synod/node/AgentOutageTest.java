@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.node.agent.Agent;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Shown;
 import dev.synod.node.settings.Setting;
@@ -49,6 +48,7 @@ final class AgentOutageTest {
     private final List<AutoCloseable> started = new ArrayList<>();
     @SuppressWarnings("NullAway.Init") // each test starts it
     private AgentNode agent;
+    private AgentLog log = new AgentLog();
 
     @AfterEach
     void stop() throws Exception {
@@ -64,6 +64,7 @@ final class AgentOutageTest {
     }
 
     private void start(Settings settings) throws StartException {
+        log = new AgentLog();
         agent = AgentNode.start(settings, (code, message, cause) -> fail(message));
         started.add(agent);
     }
@@ -82,12 +83,6 @@ final class AgentOutageTest {
     private void awaitProbe(String path, String pattern) {
         await().atMost(Cluster.PATIENCE)
                 .untilAsserted(() -> assertThat(probe(path)).containsPattern(pattern));
-    }
-
-    /** The reason in the log and in errors. The probes do not show it. */
-    private void awaitReason(String text) {
-        await().atMost(Cluster.PATIENCE)
-                .untilAsserted(() -> assertThat(((Agent) agent.api()).whyNotConnected()).contains(text));
     }
 
     /** The error of a read with a deadline. A busy machine may deliver it too late, so it is repeated. */
@@ -123,7 +118,7 @@ final class AgentOutageTest {
         awaitProbe("/healthz/started", "^503 starting: this agent reaches no member");
         awaitProbe("/healthz/ready?or=started", "^503 starting: this agent reaches no member");
         awaitProbe("/healthz/ready", "^503 not ready: this agent reaches no member");
-        awaitReason(reason);
+        log.awaitReason(unused.getLocalPort(), "the connection was refused");
         awaitProbe("/metrics", "synod_agent_failures_total.reason=\"refused\". [1-9]");
         assertThat(probe("/metrics")).contains("\nsynod_agent_connected 0");
         assertThat(probe("/healthz/live")).startsWith("200");
@@ -141,28 +136,31 @@ final class AgentOutageTest {
         var other = new Certificates(Files.createDirectory(folder.resolve("other")));
         var cluster = new Cluster(folder, 1, own.issue(PeerRole.MEMBER));
         started.add(cluster);
-        Settings settings = settings("127.0.0.1:" + cluster.nodes.getFirst().ports().ofPeers());
+        int port = cluster.nodes.getFirst().ports().ofPeers();
+        Settings settings = settings("127.0.0.1:" + port);
 
         for (var files : List.of(other.issue(PeerRole.AGENT), own.issue(PeerRole.OPERATOR))) {
             start(LoopbackMember.secured(settings, files));
-            awaitReason("a certificate was not accepted");
+            log.awaitReason(port, "a certificate was not accepted");
             assertThat(probe("/healthz/started")).startsWith("503");
         }
     }
 
     @Test
     void anAgentStartsWhileItsClusterHasNoQuorumAndStaysStartedWithoutMembers() throws Exception {
+        int port;
         try (var member = new WholeMember(Form.MEMBER, folder, 3)) {
-            start(settings("127.0.0.1:" + member.ports().ofPeers()));
+            port = member.ports().ofPeers();
+            start(settings("127.0.0.1:" + port));
 
             awaitProbe("/healthz/started", "^200");
-            awaitReason("it is not ready");
+            log.awaitReason(port, "it is not ready");
             awaitProbe("/healthz/ready", "^503");
             awaitProbe("/healthz/ready?or=started", "^200");
             assertThat(errorOfRead().reason()).isEqualTo("NO_LEADER");
         }
 
-        awaitReason("refused");
+        log.awaitReason(port, "refused");
         awaitProbe("/healthz/ready", "^503");
         assertThat(probe("/healthz/started")).startsWith("200");
     }

@@ -22,7 +22,6 @@ import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
-import dev.synod.node.agent.Agent;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -62,12 +61,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 final class AllowedAgentsTest {
     private static final String NAMESPACE = "synod.dev/namespace";
-    private static final String READY = "^200";
-    private static final String REFUSED = "^503 .*does not list the namespace billing with the name bills";
+    private static final int READY = 200;
 
     @TempDir Path folder;
 
     private final HttpClient http = HttpClient.newHttpClient();
+    private final AgentLog log = new AgentLog();
     private final List<AutoCloseable> started = new ArrayList<>();
 
     @AfterEach
@@ -105,16 +104,19 @@ final class AllowedAgentsTest {
         return channel;
     }
 
-    private void awaitReadiness(AgentNode agent, String pattern) {
+    private void awaitReadiness(AgentNode agent, int status) {
         var request = HttpRequest
                 .newBuilder(URI.create("http://127.0.0.1:" + agent.ports().ofProbes() + "/healthz/ready"))
                 .build();
-        await().atMost(Cluster.PATIENCE).untilAsserted(() -> {
-            var response = http.send(request, BodyHandlers.ofString());
-            // Only the log and errors have the reason, because it names the team.
-            assertThat(response.statusCode() + " " + ((Agent) agent.api()).whyNotConnected())
-                    .containsPattern(pattern);
-        });
+        await().atMost(Cluster.PATIENCE)
+                .untilAsserted(() -> assertThat(http.send(request, BodyHandlers.ofString()).statusCode())
+                        .isEqualTo(status));
+    }
+
+    /** Only the log and errors have the reason, because it names the team. */
+    private void awaitRefusal(AgentNode agent, Node member) {
+        log.awaitReason(member.ports().ofPeers(), "does not list the namespace billing with the name bills");
+        awaitReadiness(agent, 503);
     }
 
     private void allow(String lines) throws Exception {
@@ -156,8 +158,9 @@ final class AllowedAgentsTest {
     void anAgentIsRefusedUntilItsNamespaceIsListedWithItsName() throws Exception {
         var authority = new Certificates(folder);
         allow("billing other\nother bills\n");
-        AgentNode agent = agent(member(authority), authority.issueToNamespace("billing", "bills"));
-        awaitReadiness(agent, REFUSED);
+        Node member = member(authority);
+        AgentNode agent = agent(member, authority.issueToNamespace("billing", "bills"));
+        awaitRefusal(agent, member);
 
         allow("billing bills\n");
 
@@ -257,7 +260,7 @@ final class AllowedAgentsTest {
         assertThat(System.nanoTime() - holder.guaranteedUntilNanos).as("time since the guarantee ended")
                 .isPositive();
         assertThat(holder.guaranteedUntilNanos - holder.sentNanos.getFirst()).isPositive();
-        awaitReadiness(removed, REFUSED);
+        awaitRefusal(removed, member);
     }
 
     /** A session that would end at once if the member treated the cut as the end of its client. */

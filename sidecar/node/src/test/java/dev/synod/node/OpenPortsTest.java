@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpServer;
-import dev.synod.node.agent.Agent;
 import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
@@ -104,9 +103,10 @@ final class OpenPortsTest {
                 .with(Setting.LEADER_ROUTE, "true"));
         sharing = agent(settings(authority.issueToNamespace("marked-sharer", "marked-sharer"))
                 .with(Setting.MEMBER_NAME, "sharing").with(Setting.JOBS, job));
+        var log = new AgentLog();
         refused = agent(settings(authority.issueToNamespace("marked-removed", "marked-removed")));
-        until(() -> agent.connected() && sharing.connected()
-                && ((Agent) refused.api()).whyNotConnected().contains(MARKER));
+        until(() -> agent.connected() && sharing.connected());
+        log.awaitReason(member.ports().ofPeers(), "marked-removed");
         work();
     }
 

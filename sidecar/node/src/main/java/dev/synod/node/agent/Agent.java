@@ -117,11 +117,6 @@ public final class Agent implements ServedApi, AutoCloseable {
         return upstream.wasAnswered();
     }
 
-    /** Why the agent is not connected. Any thread may call it. */
-    public String whyNotConnected() {
-        return upstream.outage().text();
-    }
-
     /** Adds the metrics of an agent. */
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("synod.agent.connected", this, agent -> agent.connected() ? 1 : 0)

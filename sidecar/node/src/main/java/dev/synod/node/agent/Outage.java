@@ -21,7 +21,6 @@ final class Outage {
     /** The reasons in the last warning. */
     private final Set<Reason> logged = EnumSet.noneOf(Reason.class);
     private final AtomicLongArray counts = new AtomicLongArray(Reason.values().length);
-    private volatile String reasons = "";
 
     Outage(Consumer<String> warnings) {
         this.warnings = warnings;
@@ -33,7 +32,6 @@ final class Outage {
         counts.incrementAndGet(failure.reason().ordinal());
         ofRound.add(failure.reason());
         examples.put(failure.reason(), member + ": " + failure.text());
-        describe();
     }
 
     /**
@@ -43,7 +41,6 @@ final class Outage {
      */
     void roundFailed(boolean lasts) {
         examples.keySet().retainAll(ofRound);
-        describe();
         if (lasts && !logged.containsAll(ofRound)) {
             logged.clear();
             logged.addAll(ofRound);
@@ -58,19 +55,13 @@ final class Outage {
         examples.clear();
         ofRound.clear();
         logged.clear();
-        describe();
         return wasLogged;
     }
 
-    private void describe() {
-        reasons = String.join("; ", examples.values());
-    }
-
-    /** The reasons in a sentence. Any thread may call it. */
-    String text() {
-        String known = reasons;
+    /** The reasons in a sentence. */
+    private String text() {
         return "this agent reaches no member of the cluster that is ready, and keeps trying: "
-                + (known.isEmpty() ? "no member has answered yet" : known);
+                + (examples.isEmpty() ? "no member has answered yet" : String.join("; ", examples.values()));
     }
 
     /**

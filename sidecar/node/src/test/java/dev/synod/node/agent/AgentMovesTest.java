@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.node.AgentLog;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.front.grpc.ServedCoordinator;
@@ -194,10 +195,13 @@ class AgentMovesTest {
         before.attached(1, 600);
         assertThat(session.received().next().hasAttached()).isTrue();
 
+        var log = new AgentLog();
+        int port = first.address().getPort();
+        second.becomeUnready();
         first.refuseNewCalls();
         before.answerNext();
 
-        await().atMost(Duration.ofMinutes(1)).until(() -> agent.whyNotConnected().contains("was refused"));
+        log.awaitReason(port, "was refused");
         assertThat(agent.connected()).isFalse();
         second.becomeReady();
         second.attaching();
