@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import dev.synod.node.rpc.PeerPlaces;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -39,6 +40,7 @@ final class Connections {
     private final String clients;
     private final int max;
     private final Set<Channel> open = new LinkedHashSet<>();
+    private @Nullable PeerPlaces places;
     private long refused;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
@@ -50,6 +52,14 @@ final class Connections {
     Connections(String clients, int max) {
         this.clients = clients;
         this.max = max;
+    }
+
+    /**
+     * Treats each connection without one of these places as idle, and allows one more connection for each
+     * place of their reserve. Call it before the port opens.
+     */
+    void sharedBy(PeerPlaces shared) {
+        places = shared;
     }
 
     /** Creates server channels whose connections are counted here. */
@@ -66,7 +76,7 @@ final class Connections {
         @Override
         public void channelRead(ChannelHandlerContext server, Object message) {
             Channel connection = (Channel) message;
-            if (open.size() >= max && !closeIdle()) {
+            if (isFull() && !closeIdle()) {
                 refuse(connection);
                 return;
             }
@@ -98,23 +108,41 @@ final class Connections {
         }
     }
 
+    private boolean isFull() {
+        return open.size() >= max + (places == null ? 0 : places.ofReserve());
+    }
+
     private boolean closeIdle() {
         for (Channel connection : open) {
-            Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
-            if (http != null && http.connection().numActiveStreams() == 0) {
-                ChannelHandlerContext context = connection.pipeline().context(http);
-                http.goAway(context, http.connection().remote().lastStreamCreated(),
-                        Http2Error.NO_ERROR.code(),
-                        Unpooled.copiedBuffer("closed while idle: too many connections",
-                                StandardCharsets.UTF_8),
-                        context.newPromise());
-                context.flush();
-                context.close(); // bypasses the handler, which would wait for a client that may be gone
+            if (isIdle(connection)) {
                 open.remove(connection);
+                dismiss(connection);
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isIdle(Channel connection) {
+        if (places != null) {
+            return !places.has(connection);
+        }
+        Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
+        return http != null && http.connection().numActiveStreams() == 0;
+    }
+
+    private static void dismiss(Channel connection) {
+        Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
+        if (http == null) {
+            connection.unsafe().close(connection.voidPromise()); // it has not finished its TLS handshake
+            return;
+        }
+        ChannelHandlerContext context = connection.pipeline().context(http);
+        http.goAway(context, http.connection().remote().lastStreamCreated(), Http2Error.NO_ERROR.code(),
+                Unpooled.copiedBuffer("closed while idle: too many connections", StandardCharsets.UTF_8),
+                context.newPromise());
+        context.flush();
+        context.close(); // bypasses the handler, which would wait for a client that may be gone
     }
 
     private void refuse(Channel connection) {

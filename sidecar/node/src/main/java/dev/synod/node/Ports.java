@@ -18,6 +18,7 @@ import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.rpc.OpenFiles;
+import dev.synod.node.rpc.PeerPlaces;
 import dev.synod.node.rpc.ReadableRequests;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.ServedApi.Trust;
@@ -32,13 +33,10 @@ import dev.synod.node.tls.PeerRole;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.node.transport.Dialer;
 import dev.synod.node.transport.PeerLinks;
-import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.ServerTransportFilter;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -66,7 +64,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -130,8 +127,7 @@ public final class Ports implements AutoCloseable {
         this.loops = loops;
         int busy = CallLimits.DEFAULT.connectionsMax();
         this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
-        // Some agents have a second connection for tunnels. Members must get in even then.
-        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.agentsMax() + busy));
+        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.peersMax()));
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));
     }
@@ -214,7 +210,10 @@ public final class Ports implements AutoCloseable {
         ServerInterceptor members = security.allowPeers(EnumSet.of(PeerRole.MEMBER));
         ServerInterceptor agents = security.allowPeers(EnumSet.of(PeerRole.AGENT, PeerRole.MEMBER));
         OwnerCheck owner = ownerCheck(Setting.LISTEN_PEERS);
+        PeerPlaces places = api.common().peerPlaces(peers::from, CertificateEnd::close);
+        peers.sharedBy(places);
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
+            server.addTransportFilter(places).intercept(places);
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
             server.addService(
@@ -222,17 +221,6 @@ public final class Ports implements AutoCloseable {
             served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));
-            server.addTransportFilter(new ServerTransportFilter() {
-                @Override
-                public Attributes transportReady(Attributes known) {
-                    Channel connection =
-                            peers.from(Objects.requireNonNull(known.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)));
-                    if (connection != null) {
-                        api.common().observe(connection);
-                    }
-                    return known;
-                }
-            });
             if (owner != null) {
                 server.intercept(owner);
             }

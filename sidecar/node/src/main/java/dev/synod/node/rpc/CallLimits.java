@@ -75,6 +75,14 @@ public record CallLimits(
     }
 
     /**
+     * Maximum number of connections with an open call on the port for members and agents. Some agents have a
+     * second connection for tunnels.
+     */
+    public int peersMax() {
+        return agentsMax() + connectionsMax;
+    }
+
+    /**
      * Maximum number of open calls of one connection. It is higher than the number of long calls, so that a
      * call that ends one of them, such as a release, never has to wait for them.
      */

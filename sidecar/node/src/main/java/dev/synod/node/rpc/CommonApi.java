@@ -16,12 +16,14 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.services.ProtoReflectionService;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.Channel;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -142,9 +144,15 @@ public final class CommonApi {
         return gate.requests();
     }
 
-    /** Counts the unread requests of a connection on the port for agents. Call it before its first call. */
-    public void observe(Channel connection) {
-        gate.requests().observe(connection.pipeline().get(Http2ConnectionHandler.class));
+    /**
+     * Creates the limits of the port for members and agents.
+     *
+     * @param connections finds the open connection from an address
+     * @param close closes a connection at once, with all its calls
+     */
+    public PeerPlaces peerPlaces(Function<SocketAddress, @Nullable Channel> connections,
+            Consumer<Channel> close) {
+        return new PeerPlaces(limits.peersMax(), gate, connections, close);
     }
 
     /** See {@link ServedApi#transportFilter}. */

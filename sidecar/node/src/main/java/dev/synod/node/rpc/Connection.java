@@ -44,6 +44,8 @@ public final class Connection {
     private final boolean isOfAgent;
     private final boolean isShared;
     private final @Nullable ApplicationSocket socket;
+    /** Closes the connection of an agent; null for others. */
+    private final @Nullable Runnable close;
     private final ByteBudget.Share share = new ByteBudget.Share();
     /** Its sessions by number. Those of the HTTP API can be thousands. */
     private final Map<Long, Session> sessions = new HashMap<>();
@@ -99,6 +101,7 @@ public final class Connection {
         this.limits = limits;
         this.peer = peer;
         this.socket = socket;
+        this.close = PeerPlaces.closer(attributes);
         this.keyFilter = isShared ? SessionKeyFilter.ofMany(this) : SessionKeyFilter.of(this);
         this.name = isShared ? SessionKeyFilter.MANY : NAMES.incrementAndGet();
         this.streamed = new StreamedCalls(limits.callsOfConnectionMax());
@@ -218,8 +221,9 @@ public final class Connection {
     boolean takePlace(SharedLimit connections, List<Object> client, CallKind first) {
         if (place == null) {
             // Each watch over HTTP has a connection of its own, so kinds are compared over all connections of
-            // a name. The place never makes way, because that would cost the client its locks.
-            SharedLimit.Use wanted = connections.use(client.subList(0, 1), isOfAgent ? "" : first, null);
+            // a name. The place of an application never makes way, because that would cost it its locks. An
+            // agent takes its sessions to another member.
+            SharedLimit.Use wanted = connections.use(client.subList(0, 1), isOfAgent ? "" : first, close);
             place = wanted.take(1) ? wanted : null;
         }
         return place != null;

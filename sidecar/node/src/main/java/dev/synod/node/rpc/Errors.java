@@ -381,9 +381,15 @@ public final class Errors {
     }
 
     static StatusRuntimeException tooManyAgents(int bound) {
-        return connectionsFull(bound,
-                "this member serves %s agents, which is the maximum; give the cluster more members"
-                        .formatted(bound));
+        return connectionsFull(bound, """
+                this member serves %s agents, which is the maximum, and no other team has twice as many as \
+                this one; stop agents, or give the cluster more members""".formatted(bound));
+    }
+
+    static StatusRuntimeException tooManyPeers(int bound) {
+        return connectionsFull(bound, """
+                this member has %s connections of agents and members, which is the maximum, and no other \
+                team has twice as many as this one; close connections""".formatted(bound));
     }
 
     private static StatusRuntimeException connectionsFull(int bound, String text) {
