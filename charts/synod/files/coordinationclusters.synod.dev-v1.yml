@@ -467,6 +467,12 @@ spec:
                     description: "Creates the cluster from a backup. This has no effect\
                       \ if volumes of the cluster exist, so it can stay in the manifest."
                     properties:
+                      allowPlainText:
+                        description: "Accepts an unencrypted backup although the backups\
+                          \ or the volumes have a key. Anybody who can write to the\
+                          \ store can create such a backup, so remove this field after\
+                          \ the restore."
+                        type: "boolean"
                       backup:
                         default: "Latest"
                         description: "Latest for the newest backup of a cluster with\

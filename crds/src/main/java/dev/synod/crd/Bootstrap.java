@@ -42,6 +42,7 @@ public record Bootstrap(
      * @param backup {@link #LATEST}, or the name of a backup
      * @param ifMissing what happens if the store has no backup
      * @param source null for the store of {@link Backup}
+     * @param allowPlainText null for false
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     @ValidationRule(value = "self.backup == 'Latest' || self.ifMissing == 'Fail'", fieldPath = ".ifMissing",
@@ -61,19 +62,25 @@ public record Bootstrap(
                     cluster.""") @Default("Fail") IfMissing ifMissing,
             @JsonPropertyDescription("""
                     The store from which the backup is read, for a drill or a copy. Nothing is written to \
-                    it. If not set, the store of spec.backup is used.""") @Nullable Source source) {
+                    it. If not set, the store of spec.backup is used.""") @Nullable Source source,
+            @JsonPropertyDescription("""
+                    Accepts an unencrypted backup although the backups or the volumes have a key. Anybody \
+                    who can write to the store can create such a backup, so remove this field after the \
+                    restore.""") @Nullable Boolean allowPlainText) {
         /** The value for the newest backup. */
         public static final String LATEST = "Latest";
 
         /** A restore from the store of {@link Backup}. */
         public Restore(@Nullable String backup, @Nullable IfMissing ifMissing) {
-            this(backup, ifMissing, null);
+            this(backup, ifMissing, null, null);
         }
 
-        public Restore(@Nullable String backup, @Nullable IfMissing ifMissing, @Nullable Source source) {
+        public Restore(@Nullable String backup, @Nullable IfMissing ifMissing, @Nullable Source source,
+                @Nullable Boolean allowPlainText) {
             this.backup = backup == null ? LATEST : backup;
             this.ifMissing = ifMissing == null ? IfMissing.Fail : ifMissing;
             this.source = source;
+            this.allowPlainText = allowPlainText;
         }
     }
 

@@ -141,6 +141,9 @@ public final class BackupJobs {
         if (restore.ifMissing() == Bootstrap.IfMissing.Empty) {
             container.addToArgs("--or-empty");
         }
+        if (Boolean.TRUE.equals(restore.allowPlainText())) {
+            container.addToArgs("--allow-plain-text");
+        }
         PodTemplateSpec pod = pod("restore", Map.of(RecoveryPod.LABEL, names.cluster()), container,
                 Objects.requireNonNullElseGet(restore.source(), this::ownStore),
                 RecoveryPod.volumes(desired, first));

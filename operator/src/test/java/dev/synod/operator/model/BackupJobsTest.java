@@ -61,6 +61,19 @@ final class BackupJobsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"'', false", "'allowPlainText: false', false", "'allowPlainText: true', true"})
+    void aRestoreAcceptsAnUnencryptedBackupOnlyIfTheSpecAllowsIt(String field, boolean isAllowed) {
+        Job job = restore("""
+                backup: {persistentVolumeClaim: backups}
+                bootstrap: {restore: {%s}}
+                storage: {encryptionKeySecret: disks}
+                """.formatted(field));
+
+        assertThat(job.getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs()
+                .contains("--allow-plain-text")).isEqualTo(isAllowed);
+    }
+
+    @ParameterizedTest
     @CsvSource({"Time, Time", "5000, Time", "8000000000000000, 8000000000000000"})
     void aRestoredClusterNeverStartsBelowTheClock(String asked, String used) {
         assertThat(restore(BUCKET + "bootstrap: {restore: {}, firstRevision: '" + asked + "'}").getSpec()

@@ -2,6 +2,7 @@ package dev.synod.backup;
 
 import dev.synod.admin.backup.EncryptionOptions;
 import dev.synod.admin.backup.IncomingBackup;
+import dev.synod.admin.backup.PlainTextCheck;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.EmptyArguments;
 import dev.synod.admin.failure.ExitStatus;
@@ -108,12 +109,14 @@ public final class Main {
     }
 
     @Command(description = "Write a backup to standard output, decrypted, for synodctl volume restore.")
-    void read(@Mixin StoreOptions store, @Mixin KeyOption volume,
+    void read(@Mixin StoreOptions store, @Mixin KeyOption volume, @Mixin PlainTextCheck plainText,
             @Parameters(paramLabel = "BACKUP", description = "A name that list prints.") String name)
             throws IOException {
         try (Backups backups = store.open()) {
-            backups.with(backups.keys().alsoReading(volume.keys()))
-                    .read(name, in -> in.transferTo(Output.bytes(spec.commandLine())));
+            VolumeKeys ofVolume = volume.keys();
+            backups.with(backups.keys().alsoReading(ofVolume)).read(name, in -> plainText
+                    .checked(in, name, backups.keys(), ofVolume)
+                    .transferTo(Output.bytes(spec.commandLine())));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.synod.backup;
 
+import dev.synod.admin.backup.PlainTextCheck;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.volume.Target;
@@ -15,6 +16,7 @@ import dev.synod.storage.FileDiskRights;
 import dev.synod.storage.KeyMissingException;
 import dev.synod.storage.LostCluster;
 import dev.synod.storage.NotRecoverableException;
+import dev.synod.storage.VolumeKeys;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,6 +43,8 @@ final class RestoreCommand implements Callable<Result> {
     @Mixin private StoreOptions store = new StoreOptions();
 
     @Mixin private Target target = new Target();
+
+    @Mixin private PlainTextCheck plainText = new PlainTextCheck();
 
     // spotless:off
     @Parameters(paramLabel = "Latest|BACKUP", description = "The newest backup, or one that list prints.")
@@ -111,8 +115,9 @@ final class RestoreCommand implements Callable<Result> {
     /** An older backup is only mentioned, because it lacks writes, and a person must accept that. */
     private Result restore(Backups backups, String name, String alternative) {
         try {
-            backups.with(backups.keys().alsoReading(target.keys()))
-                    .read(name, in -> target.begin(LostCluster.ofBackup(in), into));
+            VolumeKeys ofVolume = target.keys();
+            backups.with(backups.keys().alsoReading(ofVolume)).read(name, in -> target.begin(
+                    LostCluster.ofBackup(plainText.checked(in, name, backups.keys(), ofVolume)), into));
             Optional<Path> mark = mark();
             if (mark.isPresent()) {
                 FileDiskRights.createFolders(mark.get());

@@ -108,13 +108,13 @@ final class MainTest {
         }
 
         StateMachine state() throws Exception {
-            return stateIn(volume);
+            return stateIn(volume, VolumeKeys.NONE);
         }
     }
 
-    static StateMachine stateIn(Path volume) throws Exception {
-        LostCluster lost = LostCluster.ofVolume(ReadOnlyFileDisk.at(volume), VolumeKeys.NONE,
-                LostCluster.Damage.REFUSED);
+    static StateMachine stateIn(Path volume, VolumeKeys keys) throws Exception {
+        LostCluster lost =
+                LostCluster.ofVolume(ReadOnlyFileDisk.at(volume), keys, LostCluster.Damage.REFUSED);
         Restore restore = new Restore(StoreRegistry.ALL);
         lost.state().forEach(piece -> restore.accept(piece.array(), 0, piece.length()));
         return restore.finish();

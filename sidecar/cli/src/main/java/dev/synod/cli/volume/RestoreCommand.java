@@ -3,6 +3,7 @@ package dev.synod.cli.volume;
 import dev.synod.admin.backup.BackupFolder;
 import dev.synod.admin.backup.BackupKeyOption;
 import dev.synod.admin.backup.Encryption;
+import dev.synod.admin.backup.PlainTextCheck;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.Output;
@@ -45,7 +46,7 @@ import picocli.CommandLine.Spec;
         exitCodeListHeading = "Exit status:%n",
         exitCodeList = {"0:the new volume was written",
             "64:--yes is missing: the plan was printed, and nothing was written",
-            "65:the backup is incomplete or damaged, or the file is not a backup",
+            "65:the file is damaged, incomplete, no backup, or not encrypted although a key is set",
             "73:the new folder cannot be used",
             "78:the backup is encrypted, and its key is missing"},
         footer = {"", "Examples:",
@@ -60,6 +61,8 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin private Target target = new Target();
 
     @Mixin private BackupKeyOption key = new BackupKeyOption();
+
+    @Mixin private PlainTextCheck plainText = new PlainTextCheck();
 
     // spotless:off
     @ArgGroup(multiplicity = "1")
@@ -109,8 +112,10 @@ final class RestoreCommand implements Callable<Integer> {
     private LostCluster read(InputStream stored) throws IOException, NotRecoverableException {
         VolumeKeys ofVolume = target.keys();
         try {
-            InputStream plain = Encryption.decrypted(stored, key.keys().alsoReading(ofVolume));
-            LostCluster lost = LostCluster.ofBackup(plain);
+            VolumeKeys own = key.keys();
+            InputStream plain = Encryption.decrypted(stored, own.alsoReading(ofVolume));
+            LostCluster lost =
+                    LostCluster.ofBackup(plainText.checked(plain, Input.name(file), own, ofVolume));
             if (Encryption.decrypts(plain) && !ofVolume.encrypt()) {
                 Output.note(spec, """
                         warning: the backup is encrypted, but the new volume is not; to encrypt it, set \

@@ -307,6 +307,8 @@ spec:
                     x-kubernetes-int-or-string: true
                   restore:
                     properties:
+                      allowPlainText:
+                        type: "boolean"
                       backup:
                         default: "Latest"
                         maxLength: 512

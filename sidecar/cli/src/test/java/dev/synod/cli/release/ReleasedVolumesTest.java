@@ -74,7 +74,7 @@ final class ReleasedVolumesTest {
     void theBackupIsRestoredAndItsTokensAreNotIssuedAgain(String sample) throws Exception {
         ReleasedVolumes volumes = ReleasedVolumes.of(sample, folder);
         Run run = volumes.volumeCommand("restore", folder.resolve("backup"), "--into", folder.resolve("new"),
-                "--yes", "--address", "here:1");
+                "--yes", "--address", "here:1", "--allow-plain-text");
         assertThat(run.status()).as(run.err()).isZero();
         StateMachine state = volumes.state("new", Long.MAX_VALUE);
         String note = "(?s)value default/_synod-job/: '.*?', version 1, .*?\n"; // the time of the restore

@@ -97,8 +97,21 @@ final class EncryptedBackupTest {
 
         assertThat(backUp("-f", file(), "--plain-text").status()).isZero();
         assertThat(showsValue(file())).isTrue();
-        assertThat(restore("new", "--volume-key", keys(key)).status()).isZero();
+        assertThat(restore("new", "--volume-key", keys(key), "--allow-plain-text").status()).isZero();
         assertThat(showsValue(folder.resolve("new"))).isFalse();
+    }
+
+    @Test
+    void anUnencryptedBackupIsRefusedUnlessNoKeyEncrypts() throws IOException {
+        assertThat(backUp("-f", file(), "--plain-text").status()).isZero();
+
+        for (String option : List.of("--volume-key", "--key")) {
+            Run refused = restore("new", option, keys(key));
+            assertThat(refused.status()).isEqualTo(65);
+            assertThat(refused.err()).contains("is not encrypted", "--allow-plain-text");
+            assertThat(folder.resolve("new")).doesNotExist();
+        }
+        assertThat(restore("new", "--volume-key", keys("none", key)).status()).isZero();
     }
 
     @Test
