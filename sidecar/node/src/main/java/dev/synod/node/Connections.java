@@ -17,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,7 @@ final class Connections {
 
     private final String clients;
     private final int max;
+    private final Consumer<Channel> prepare;
     private final Set<Channel> open = new LinkedHashSet<>();
     private @Nullable PeerPlaces places;
     private long refused;
@@ -50,6 +52,12 @@ final class Connections {
      * @param clients name of the clients in messages
      */
     Connections(String clients, int max) {
+        this(clients, max, connection -> {});
+    }
+
+    /** @param prepare receives each new connection before it is registered */
+    Connections(String clients, int max, Consumer<Channel> prepare) {
+        this.prepare = prepare;
         this.clients = clients;
         this.max = max;
     }
@@ -82,6 +90,7 @@ final class Connections {
             }
             open.add(connection);
             connection.closeFuture().addListener(closed -> open.remove(connection));
+            prepare.accept(connection);
             server.fireChannelRead(connection);
             server.executor().execute(() -> CertificateEnd.of(connection));
         }

@@ -26,6 +26,7 @@ import dev.synod.node.settings.Kind;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.FairReads;
+import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerCheck;
@@ -127,7 +128,8 @@ public final class Ports implements AutoCloseable {
         this.loops = loops;
         int busy = CallLimits.DEFAULT.connectionsMax();
         this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
-        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.peersMax()));
+        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.peersMax()),
+                Shortcut::prepare);
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));
     }

@@ -1,6 +1,6 @@
 /**
  * The choice between Java NIO and Netty's native library for epoll, what differs between them, the buffers of
- * sockets, and polling instead of sleeping.
+ * sockets, a shortcut around Netty's pipeline, and polling instead of sleeping.
  *
  * <p>In: event loops. Out: channels that fit them. May touch: Netty.
  */

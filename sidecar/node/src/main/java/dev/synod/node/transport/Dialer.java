@@ -2,6 +2,7 @@ package dev.synod.node.transport;
 
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.Resolver;
+import dev.synod.node.socket.Shortcut;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerProof;
@@ -108,6 +109,7 @@ public final class Dialer implements AutoCloseable {
                 .channelFactory(() -> {
                     Channel opened = Sockets.of(eventLoops).newClient();
                     opened.pipeline().addLast(new NoUserTimeout());
+                    Shortcut.prepare(opened);
                     connection.set(opened);
                     return opened;
                 }, InetSocketAddress.class)

@@ -36,6 +36,10 @@ final class FrameQueue {
         return frame;
     }
 
+    int size() {
+        return frames.size();
+    }
+
     long bytes() {
         return bytes;
     }

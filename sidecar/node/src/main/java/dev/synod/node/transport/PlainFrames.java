@@ -1,5 +1,6 @@
 package dev.synod.node.transport;
 
+import dev.synod.node.socket.Shortcut;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     private static final short CONTINUES = 1;
     /** A flag: marks the announcement, which carries no frame. */
     private static final short ANNOUNCES = 2;
+    private static final int FLAGS_AT = 4;
     private static final int HEADER_BYTES = 9;
     /** What every receiver of HTTP/2 accepts in one extension frame. */
     private static final int PART_BYTES_MAX = 16_384;
@@ -42,6 +45,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     private final ChannelHandlerContext http;
     private final Runnable onWritable;
     private final Consumer<byte[]> received;
+    private final Shortcut.@Nullable Open shortcut;
     private boolean announced;
     /** The parts of a long frame that have arrived. */
     private @Nullable ByteArrayOutputStream begun;
@@ -50,6 +54,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         this.http = http;
         this.received = received;
         this.onWritable = onWritable;
+        this.shortcut = Shortcut.open(http.channel(), this::takeWholeFrames);
     }
 
     /**
@@ -84,13 +89,30 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     /** Sends what the connection accepts, many frames in one write. */
     void send(FrameQueue queue, PeerMeters meters) {
-        if (queue.isEmpty()) {
+        if (queue.isEmpty() || sendByShortcut(queue, meters)) {
             return;
         }
         while (!queue.isEmpty() && http.channel().isWritable()) {
             http.write(next(queue, meters)); // past the handler of gRPC, to TLS or the socket
         }
         http.flush();
+    }
+
+    private boolean sendByShortcut(FrameQueue queue, PeerMeters meters) {
+        if (shortcut == null || queue.bytes() + (long) HEADER_BYTES * queue.size() > Shortcut.BYTES_MAX) {
+            return false;
+        }
+        ByteBuffer out = shortcut.buffer();
+        if (out == null) {
+            return false;
+        }
+        while (!queue.isEmpty()) {
+            byte[] frame = queue.next();
+            out.put(header(frame.length, 0)).put(frame);
+            meters.sent(frame.length);
+        }
+        shortcut.write();
+        return true;
     }
 
     private ByteBuf next(FrameQueue queue, PeerMeters meters) {
@@ -131,6 +153,23 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     }
 
     // ---- receiving ----------------------------------------------------------------------------------------
+
+    /** Takes frames that have one part and no flags, up to the first other one. */
+    private void takeWholeFrames(ByteBuffer in) {
+        while (begun == null && in.remaining() >= HEADER_BYTES) {
+            int at = in.position();
+            int lengthAndType = in.getInt(at);
+            int bytes = lengthAndType >>> Byte.SIZE;
+            if ((byte) lengthAndType != TYPE || in.get(at + FLAGS_AT) != 0
+                    || bytes > in.remaining() - HEADER_BYTES) {
+                return;
+            }
+            byte[] frame = new byte[bytes];
+            in.position(at + HEADER_BYTES).get(frame);
+            announced = true;
+            received.accept(frame);
+        }
+    }
 
     private final class Receiver extends Http2FrameListenerDecorator {
         Receiver(Http2ConnectionHandler handler) {
