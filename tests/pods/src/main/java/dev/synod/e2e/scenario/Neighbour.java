@@ -101,7 +101,9 @@ record Neighbour(Terminal terminal, long process) {
         assertThat(List.of("values", "locks", "watch", "observe", "observe-group")).allSatisfy(
                 route -> assertThat(status(AGENT + route + "/@" + namespace + "/" + name))
                         .isEqualTo(FORBIDDEN));
-        assertThat(terminal.type(curl(AGENT + "OverviewService/GetOverview -d {}"))).doesNotContain(name);
+        // Its own job has the same name as those of the others, so look for their Synod namespace.
+        assertThat(terminal.type(curl(AGENT + "OverviewService/GetOverview -d {}"))).contains("\"jobs\"")
+                .doesNotContain('"' + namespace);
     }
 
     /** Only the port for probes may answer, without names, and it must change nothing. */
