@@ -51,15 +51,14 @@ final class OperatorUpgradeScenario extends InstalledScenario {
         return List.of(team("billing"), team("shipping"), team("staging"));
     }
 
-    /** Without its cluster, a pod with a job can wait for its whole grace period, and keep its namespace. */
+    /**
+     * Without its cluster, a pod that has the outcome of a run waits for its whole grace period. With its
+     * cluster, each pod must stop long before that, even if the share of its team is full.
+     */
     @AfterAll
     void stopTheJobs() {
-        for (Team team : teams()) {
-            run("""
-                    kubectl -n %1$s delete deployment shop --ignore-not-found
-                    kubectl -n %1$s delete pod -l app=shop --grace-period=1 --wait=false"""
-                    .formatted(team.name()));
-        }
+        teams().forEach(team -> team
+                .kubectl("delete deployment shop --ignore-not-found --cascade=foreground --timeout=3m"));
     }
 
     @Test
