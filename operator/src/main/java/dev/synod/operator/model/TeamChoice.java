@@ -206,7 +206,8 @@ public final class TeamChoice {
             undecided.put(team, """
                     a rule gives %s names in %s: use %2$s to share all names there, or %s to have its own"""
                     .formatted(team, situation.shared(), name));
-        } else if (hasOldTeams && !taken.contains(team) && isGivenToOthers(team, entry)) {
+        } else if (!taken.contains(team) && isGivenToOthers(team, entry)) {
+            // The team would get all rights on names that others use, only because of its own name.
             undecided.put(team, """
                     a rule gives others names in %s: use %1$s if these are the names of that team, or else \
                     %s""".formatted(team, dotted(team, taken)));

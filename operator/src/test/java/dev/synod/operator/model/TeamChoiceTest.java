@@ -103,14 +103,28 @@ final class TeamChoiceTest {
     }
 
     @Test
-    void aRuleForOthersSharesTheNamesOfANewTeamUnlessOldTeamsMayUseThem() {
+    void aNewTeamWaitsForTheFieldIfARuleGivesOthersTheNamespaceWithItsName() {
         String rules = rule("agent:b", "a");
-        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("a a", "b b");
+        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b b");
+        assertThat(lines("{namespace: a, synodNamespace: a}, {namespace: b}", rules))
+                .containsExactly("a a", "b b");
 
         runs("b", null);
         assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b");
         assertThat(choice("{namespace: a}, {namespace: b}", rules).undecided().get("a"))
                 .contains("use a if", "team.a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agent:b, true", "*, true", "container:app, true", "agent:common, false"})
+    void aLaterTeamWaitsUnlessTheRulesForItsNameListOnlyThatTeam(String client, boolean waits) {
+        runs("b", "b");
+
+        Teams teams = choice("{namespace: b}, {namespace: common}",
+                rule("agent:common", "common") + "," + rule(client, "common"));
+
+        assertThat(teams.undecided().containsKey("common")).isEqualTo(waits);
+        assertThat(teams.accepted().allowed("common").isEmpty()).isEqualTo(waits);
     }
 
     @Test
