@@ -76,6 +76,11 @@ final class JobPrune implements Callable<Integer> {
             throw new CommandException(ExitStatus.USAGE,
                     "the prefix is empty; leave it out to examine all jobs");
         }
+        if (ScopedNames.isScoped(prefix) && ScopedNames.local(prefix).isEmpty()) {
+            throw new CommandException(ExitStatus.USAGE,
+                    "the prefix is empty after %s; to examine all jobs there, use --namespace %s instead"
+                            .formatted(prefix, ScopedNames.namespace("", prefix)));
+        }
         try (SidecarConnection sidecar = options.open()) {
             prune(sidecar);
         } catch (StatusRuntimeException e) {

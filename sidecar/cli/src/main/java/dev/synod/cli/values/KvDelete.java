@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.admin.output.Tree;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.command.Receipt;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
@@ -68,10 +69,12 @@ final class KvDelete implements Callable<Integer> {
     }
 
     private int deleteRange(SidecarConnection sidecar) {
-        if (ifRevision != null || key.isEmpty()) {
+        if (ifRevision != null || ScopedNames.local(key).isEmpty()) {
             throw new CommandException(ExitStatus.USAGE, ifRevision != null
                     ? "--if-revision cannot be used with --prefix"
-                    : "the prefix is empty, which would delete all keys of the namespace; give a longer one");
+                    : """
+                            the prefix is empty, which would delete all keys of the namespace %s; give a \
+                            longer one""".formatted(ScopedNames.namespace(options.namespace(), key)));
         }
         DeleteRangeResponse response = sidecar.values().deleteRange(DeleteRangeRequest.newBuilder()
                 .setNamespace(options.namespace()).setRange(Values.range(key, true))
