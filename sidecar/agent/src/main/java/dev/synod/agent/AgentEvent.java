@@ -90,6 +90,8 @@ public sealed interface AgentEvent {
         REFUSED,
         /** The member answered that the session does not exist. */
         SESSION_GONE,
+        /** The access rules do not allow it. */
+        DENIED,
         /** The member answered with any other error. */
         FAILED,
         /** The connection broke, and the call may have reached the member. */

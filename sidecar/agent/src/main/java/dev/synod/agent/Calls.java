@@ -245,7 +245,7 @@ final class Calls {
                     }
                 }
                 case REFUSED -> end(status, granted || mayLive && repetition != Repetition.REMEMBERED);
-                case SESSION_GONE, FAILED -> end(status, mayLive);
+                case SESSION_GONE, DENIED, FAILED -> end(status, mayLive);
                 case NOT_SENT -> retryOr(Problem.MEMBER_LOST);
                 case LOST -> lost();
             }

@@ -416,8 +416,10 @@ final class Session {
 
     private void ended(AgentEvent.Ended ended) {
         boolean byMember = ended.ending() == Ending.REFUSED || ended.ending() == Ending.FAILED
-                || ended.ending() == Ending.SESSION_GONE;
-        if (byMember && isJoining()) {
+                || ended.ending() == Ending.SESSION_GONE || ended.ending() == Ending.DENIED;
+        // Without this error, the application would report an outage when its guarantee ends.
+        boolean isRevoked = ended.ending() == Ending.DENIED && stage == Stage.ATTACHED && welcomed;
+        if (isRevoked || byMember && isJoining()) {
             agent.emit(new AgentEffect.RefuseStream(stream, ended.status()));
             dropStream();
         }

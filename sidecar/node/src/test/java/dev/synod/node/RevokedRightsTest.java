@@ -12,6 +12,7 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.DeleteValueRequest;
@@ -56,10 +57,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -383,6 +387,25 @@ final class RevokedRightsTest {
                 .isEqualTo(Status.Code.PERMISSION_DENIED));
     }
 
+    /** There are more keys than the member deletes at once. */
+    @Test
+    void keysThatAWriteHasBoundAreDeletedAndTheSessionKeepsTheRest() throws Exception {
+        AttachedSession session = session(web, 3_600);
+        session.received().next();
+        var _ = LockServiceGrpc.newBlockingStub(web).acquireLock(acquire(session, "kept/a").build());
+        List<String> gone = IntStream.range(0, 70).mapToObj(i -> "gone/" + i).toList();
+        var commit = CommitRequest.newBuilder().setSessionId(session.id());
+        Stream.concat(gone.stream(), Stream.of("kept/key")).forEach(key -> commit.addSuccessBuilder()
+                .getPutBuilder().setKey(key).setBoundSessionId(session.id()));
+        assertThat(ValueServiceGrpc.newBlockingStub(web).commit(commit.build()).getSucceeded()).isTrue();
+
+        allow("");
+
+        until(() -> gone.stream().noneMatch(key -> get(admin, key).getFound()));
+        assertThat(get(admin, "kept/key").getFound()).isTrue();
+        assertThat(lock("kept/a").getHoldersCount()).isOne();
+    }
+
     /** Clients and agents of release 0.10.0 ignore the notice too. */
     @Test
     void aClientThatIgnoresTheNoticeLosesItsLockOnlyAfterItsGuarantee() throws Exception {
@@ -399,6 +422,7 @@ final class RevokedRightsTest {
         assertThat(System.nanoTime() - holder.guaranteedUntilNanos).as("time since the guarantee ended")
                 .isPositive();
         assertThat(holder.wasNotified).isTrue();
+        assertThat(holder.errors).anyMatch(error -> error.contains(DENIED + ": session"));
     }
 
     @Test
@@ -442,6 +466,7 @@ final class RevokedRightsTest {
     /** Sends heartbeats, and attaches its session again whenever its stream has ended. */
     private final class StubbornHolder {
         private final Map<Long, Long> sentNanos = new HashMap<>();
+        private final List<String> errors = new ArrayList<>();
         private AttachedSession session;
         private long guaranteedUntilNanos = System.nanoTime();
         private boolean wasNotified;
@@ -455,6 +480,7 @@ final class RevokedRightsTest {
             for (Object next = session.received().arrived(); next != null;
                     next = session.received().arrived()) {
                 if (!(next instanceof AttachSessionResponse response)) {
+                    errors.add(next.toString());
                     session = attach(web, session.created());
                     return;
                 }

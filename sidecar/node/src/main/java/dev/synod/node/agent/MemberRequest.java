@@ -111,6 +111,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         }
         return switch (info.getReason()) {
             case "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Ending.SESSION_GONE;
+            case "PERMISSION_DENIED" -> Ending.DENIED;
             case "REVISION_MISMATCH", "LOCK_KIND_MISMATCH", "LOCK_MODE_MISMATCH", "LOCK_NOT_HELD",
                     "FENCING_TOKEN_STALE", "FENCING_TOKEN_UNKNOWN", "NOT_LEADER", "CANDIDATE_NOT_FOUND" ->
                     Ending.REFUSED;

@@ -24,6 +24,7 @@ import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.Holding;
 import dev.synod.state.KeyRange;
+import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
@@ -36,19 +37,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the locks, leaderships and bound keys that the client of a session may no longer have. It frees none
- * of them itself, because their work may still run. On the event loop.
+ * Ends the locks, leaderships and bound keys that the client of a session may no longer have. It frees no
+ * lock or leadership itself, because their work may still run. On the event loop.
  *
  * <ol>
  *   <li>A session is checked when rights change, and whenever a client attaches it. If it may come from
  *       another member, only rights that were taken away here count at first; see {@link RuleLag}.
  *   <li>Its places in queues are withdrawn. For its grants and keys, the client gets a notice, which is
  *   repeated because it can overtake a grant. The client needs no right to release them.
+ *   <li>Keys that are left after the notice are deleted here, because the client does not keep track of a
+ *       key that a plain put or a transaction has bound. The key of a replica must outlast its shards.
  *   <li>If something is left after one TTL, the session ends like that of a disconnected client: when its
  *   guarantee has run out. Until then this member refuses to attach it, because that would renew it.
  * </ol>
@@ -84,6 +88,7 @@ final class Revocations {
         @Nullable Long foundNanos;
         /** What had to end at the last look. It gets no more time when {@link RuleLag} forgets its right. */
         Set<Holding> due = Set.of();
+        boolean isDeleting;
 
         Review(Attachment attachment, @Nullable Long lagDeadline) {
             this.lagDeadline = lagDeadline;
@@ -205,6 +210,10 @@ final class Revocations {
     }
 
     private void enforce(Review review, List<Holding> found) {
+        if (!review.isDeleting) {
+            delete(review, found.stream().filter(it -> it.kind() == Holding.Kind.KEY
+                    && review.due.contains(it) && !KeySelection.isRecord(it.name())).toList());
+        }
         review.due = Set.copyOf(found);
         if (found.isEmpty()) {
             review.foundNanos = null;
@@ -232,6 +241,21 @@ final class Revocations {
         } else if (!tokens.isEmpty()) {
             stream.revoked(tokens);
         }
+    }
+
+    /** Deletes keys in batches, while they are forbidden. The next look repeats a deletion that fails. */
+    private void delete(Review review, List<Holding> keys) {
+        review.isDeleting = !keys.isEmpty();
+        if (keys.isEmpty()) {
+            return;
+        }
+        int count = Math.min(keys.size(), WITHDRAWALS_MAX);
+        CompletableFuture<?>[] batch = keys.subList(0, count).stream()
+                .filter(key -> denial(review.caller, key.kind(), key.name()) != null)
+                .map(key -> coordinator.submit(key.withdrawal(review.session), TIMEOUT))
+                .toArray(CompletableFuture<?>[]::new);
+        Uncaught.whenDone(CompletableFuture.allOf(batch),
+                (_, error) -> delete(review, error == null ? keys.subList(count, keys.size()) : List.of()));
     }
 
     private static StatusRuntimeException notRenewed(long session, String denial) {
@@ -264,10 +288,9 @@ final class Revocations {
     }
 
     private static Message request(Holding.Kind kind, String stored) {
-        Namespace namespace = Namespace.of(stored);
-        String name = namespace.shown(stored);
+        String name = '@' + stored;
         return kind == Holding.Kind.KEY
-                ? PutValueRequest.newBuilder().setNamespace(namespace.name()).setKey(name).build()
-                : AcquireLockRequest.newBuilder().setNamespace(namespace.name()).setName(name).build();
+                ? PutValueRequest.newBuilder().setKey(name).build()
+                : AcquireLockRequest.newBuilder().setName(name).build();
     }
 }
