@@ -32,6 +32,7 @@ final class PageServer implements AutoCloseable {
     /** All browsers share an overview for this time. */
     private static final Duration FRESH = Duration.ofMillis(500);
     private static final int THREADS = 8;
+    private static final int REDIRECT = 302;
 
     /**
      * Another name could belong to a web site that resolves it to 127.0.0.1 (DNS rebinding). Any port is
@@ -86,6 +87,9 @@ final class PageServer implements AutoCloseable {
             headers.set("X-Content-Type-Options", "nosniff");
             headers.set("Cache-Control", "no-store");
             headers.set("Allow", "GET");
+            if (answer.status == REDIRECT) {
+                headers.set("Location", prefix);
+            }
             boolean withBody = !exchange.getRequestMethod().equals("HEAD");
             exchange.sendResponseHeaders(answer.status, withBody ? answer.body.length : -1);
             if (withBody) {
@@ -107,6 +111,10 @@ final class PageServer implements AutoCloseable {
             return Answer.refusal(405, "This page is read-only; use GET.");
         }
         String path = String.valueOf(exchange.getRequestURI().getRawPath());
+        if (MessageDigest.isEqual(prefix.getBytes(UTF_8), (path + "/").getBytes(UTF_8))) {
+            // The page finds its files only from an address with the last slash.
+            return Answer.refusal(REDIRECT, "Add a slash to this address.");
+        }
         if (path.length() < prefix.length() || !MessageDigest.isEqual(prefix.getBytes(UTF_8),
                 path.substring(0, prefix.length()).getBytes(UTF_8))) {
             return Answer.refusal(403, "Open the whole address that the command has printed.");

@@ -1,6 +1,7 @@
 package dev.synod.cli.overview;
 
 import dev.synod.admin.failure.ExitStatus;
+import dev.synod.api.ScopedNames;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.cli.sidecar.StuckViews;
@@ -42,10 +43,9 @@ public final class UiCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean oneNamespace = spec.commandLine().getParseResult().hasMatchedOption("--namespace");
+        String shown = oneNamespace ? ScopedNames.stored(options.namespace(), prefix) : prefix;
         try (SidecarConnection sidecar = options.open()) {
-            page.serve(
-                    OverviewSource.of(sidecar, oneNamespace ? options.namespace() + "/" + prefix : prefix)
-                            .with(StuckViews.of(spec)));
+            page.serve(OverviewSource.of(sidecar, shown).with(StuckViews.of(spec)));
         }
         return ExitStatus.OK.status();
     }

@@ -71,6 +71,17 @@ final class PageServerTest {
         }
     }
 
+    @Test
+    void theAddressWithoutItsLastSlashLeadsToThePage() throws IOException {
+        try (PageServer server = new PageServer(ORDERS, 0)) {
+            String own = server.address().getPath();
+            String cut = own.substring(0, own.length() - 1);
+
+            assertThat(send(server, "GET " + cut + " HTTP/1.1;Host: localhost"))
+                    .startsWith("HTTP/1.1 302").contains("Location: " + own + "\r\n");
+        }
+    }
+
     /** Some JDKs refuse this request themselves, with another status. */
     @Test
     void aRequestWithTwoHostsGetsNoData() throws IOException {

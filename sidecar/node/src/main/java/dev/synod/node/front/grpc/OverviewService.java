@@ -1,5 +1,6 @@
 package dev.synod.node.front.grpc;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
@@ -49,7 +50,9 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
     public void getOverview(GetOverviewRequest request, StreamObserver<GetOverviewResponse> out) {
         Rights rights = settings.access().rightsOf(Callers.current()).enforced();
         calls.answer(out, fields -> {
-            String prefix = request.getPrefix().isEmpty() ? "" : fields.name("prefix", request.getPrefix());
+            String given = request.getPrefix();
+            String stored = ScopedNames.isScoped(given) ? ScopedNames.stored("", given) : given;
+            String prefix = stored.isEmpty() ? "" : fields.name("prefix", stored);
             fields.check();
             Duration timeout = Collections.min(List.of(CONFIRMATION_MAX, calls.timeout().dividedBy(2)));
             return coordinator.read(Consistency.linearizable(), timeout, state -> true)
