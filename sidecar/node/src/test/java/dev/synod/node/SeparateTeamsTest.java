@@ -259,7 +259,11 @@ final class SeparateTeamsTest {
         }
         assertThat(ask(shipping, "GET", "/v1/values/colour?namespace=shipping", "")).startsWith("200");
         assertThat(ask(shipping, "GET", "/v1/values/colour?namespace=default", "")).startsWith("403")
-                .contains("own Synod namespace is shipping");
+                .contains("own Synod namespace is shipping, but the call uses default");
+        assertThat(ask(shipping, "GET", "/v1/values/@comon/colour?namespace=shipping", "")).startsWith("403")
+                .doesNotContain("SYNOD_NAMESPACE");
+        assertThat(call(shipping, "OverviewService/GetOverview", "{\"prefix\":\"@shipping/\"}"))
+                .contains("members").doesNotContain("NAME_INVALID");
         assertThat(call(old, "OverviewService/GetOverview", "{}")).contains("default/nightly");
         assertThat(call(old, "AccessService/WhoAmI", "{}")).contains("allButTeams");
     }

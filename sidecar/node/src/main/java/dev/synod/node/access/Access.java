@@ -184,18 +184,18 @@ public final class Access {
         Rights rights = rightsOf(caller);
         return rights.allow(verb, namespace, name)
                 ? null
-                : denial(caller, rights, verb, namespace + '/' + name);
+                : denial(caller, rights, verb, namespace + '/' + name, namespace);
     }
 
     /**
      * A message with the client, the denied verb and names, the rights of the client, and where to change
      * them.
      */
-    static String denial(Caller caller, Rights rights, Verb verb, String names) {
+    static String denial(Caller caller, Rights rights, Verb verb, String names, String usedNamespace) {
         return """
                 the client %s may not %s %s: %s. %sTo change its rights, edit the file given by \
                 --access-file, or, on Kubernetes, spec.access of the CoordinationCluster"""
                 .formatted(caller.shownName(), verb.word(), names, rights.alternatives(verb),
-                        rights.advice());
+                        rights.advice(usedNamespace));
     }
 }

@@ -49,7 +49,9 @@ public final class CallCheck {
         needs.begin(rights);
         rule.needs().accept(request, needs);
         Verb denied = needs.denied();
-        return denied == null ? null : Access.denial(caller, rights, denied, needs.deniedNames());
+        return denied == null
+                ? null
+                : Access.denial(caller, rights, denied, needs.deniedNames(), needs.usedNamespace());
     }
 
     /** Whether the last call is served even if it was denied. */

@@ -24,6 +24,7 @@ public final class Needs {
     private boolean audited;
     private @Nullable Verb denied;
     private String deniedNames = "";
+    private String usedNamespace = "";
     private @Nullable List<String> names;
 
     /** Starts the check of a call whose client has the rights {@code given}. */
@@ -50,7 +51,7 @@ public final class Needs {
         // The jobs of all teams depend on this key.
         boolean isNote = name.equals(RestoredJobs.NOTE_KEY) && stored.equals(RestoredJobs.NOTE_NAMESPACE);
         ask(verb, isNote ? verb == Verb.READ || rights.allowsAll(verb) : rights.allow(verb, stored, name),
-                stored, name, "");
+                stored, given, "");
     }
 
     /** The call needs the verb for every key of a range. A range that is not set is the whole namespace. */
@@ -67,7 +68,7 @@ public final class Needs {
     public void prefix(Verb verb, String namespace, String given) {
         String stored = ScopedNames.namespace(namespace, given);
         String prefix = ScopedNames.local(given);
-        ask(verb, rights.allow(verb, stored, prefix), stored, prefix, "*");
+        ask(verb, rights.allow(verb, stored, prefix), stored, given, "*");
     }
 
     /** Bounds with different scopes are refused as invalid for every client. */
@@ -76,7 +77,7 @@ public final class Needs {
         String from = ScopedNames.local(bounds.getFrom());
         String end = ScopedNames.local(bounds.getEnd());
         boolean allowed = rights.allow(verb, namespace, from, end);
-        ask(verb, allowed, namespace, from,
+        ask(verb, allowed, namespace, bounds.getFrom(),
                 allowed && names == null ? "" : " to " + stored(namespace, end, ""));
     }
 
@@ -134,17 +135,18 @@ public final class Needs {
         ask(verb, rights.allowsAll(verb), "", "", SessionKey.isKey(id) ? "*" : "session " + id);
     }
 
-    private void ask(Verb verb, boolean allowed, String namespace, String name, String rest) {
+    private void ask(Verb verb, boolean allowed, String namespace, String given, String rest) {
         verbs |= 1 << verb.ordinal();
         if (names != null && names.size() <= SHOWN_MAX) {
-            String whole = stored(namespace, name, rest);
+            String whole = stored(namespace, ScopedNames.local(given), rest);
             if (!names.contains(whole)) {
                 names.add(whole);
             }
         }
         if (!allowed && denied == null) {
             denied = verb;
-            deniedNames = stored(namespace, name, rest);
+            deniedNames = stored(namespace, ScopedNames.local(given), rest);
+            usedNamespace = ScopedNames.isScoped(given) ? "" : shortened(namespace);
         }
     }
 
@@ -177,6 +179,11 @@ public final class Needs {
     /** The names for which the call needs {@link #denied}. */
     String deniedNames() {
         return deniedNames;
+    }
+
+    /** The namespace of the call, if {@link #deniedNames} depend on it; otherwise empty. */
+    String usedNamespace() {
+        return usedNamespace;
     }
 
     /** The first names that the call uses, separated by spaces. */

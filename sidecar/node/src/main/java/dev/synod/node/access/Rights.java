@@ -184,13 +184,18 @@ public final class Rights {
                 namespaces.filter(name -> needsNoRule(verb, name)).map(name -> name + '/')).toList()));
     }
 
-    /** Sentences that tell a team how to name what it may use, each with a space after it; may be empty. */
-    String advice() {
-        if (ownNamespace.isEmpty()) {
+    /**
+     * Sentences for a team that may use the wrong namespace, each with a space after it; may be empty.
+     *
+     * @param used the namespace of the denied call; empty if the denied name does not depend on it
+     */
+    String advice(String used) {
+        if (ownNamespace.isEmpty() || used.isEmpty() || used.equals(ownNamespace)) {
             return "";
         }
-        String own = "Its own Synod namespace is %s, so SYNOD_NAMESPACE must have this value. "
-                .formatted(ownNamespace);
+        String own = """
+                Its own Synod namespace is %s, but the call uses %s; check SYNOD_NAMESPACE and the options \
+                of the client.\s""".formatted(ownNamespace, used);
         return Arrays.stream(prefixes).flatMap(Arrays::stream)
                 .filter(prefix -> prefix.contains("/") && !prefix.startsWith(ownNamespace + '/')).findFirst()
                 .map(shared -> own + "Write a shared name with its namespace, as in @%sNAME. "

@@ -106,6 +106,8 @@ final class TeamRightsTest {
         assertThat(isServed(access, BILLING, "common")).isTrue();
         assertThat(access.denial(BILLING, Verb.READ, "default", "stock"))
                 .contains("may read bills/ and common/", "own Synod namespace is bills", "@common/NAME");
+        assertThat(access.denial(BILLING, Verb.ADMINISTER, "bills", "stock")).contains("may not administer")
+                .doesNotContain("SYNOD_NAMESPACE");
     }
 
     @Test
