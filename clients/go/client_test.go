@@ -72,6 +72,13 @@ func TestWithASidecar(t *testing.T) {
 		}
 	})
 
+	t.Run("holds fence the writes of a client of another namespace", func(t *testing.T) {
+		c := sidecar.Client(t, synod.Namespace("common"), synod.TTL(time.Minute))
+		lock, set := must(c.Lock(ctx, "a")), must(c.LockAll(ctx, []string{"b", "@other/c"}))
+		must(client(t).Put(ctx, "fenced-elsewhere", nil, synod.WhileHeld(lock), synod.WhileAllHeld(set)))
+		is(t, errors.Join(lock.Release(), set.Release()), nil)
+	})
+
 	t.Run("goroutines exclude each other, and their tokens increase", func(t *testing.T) {
 		c := client(t)
 		var last int64

@@ -3,6 +3,7 @@ package synod
 import (
 	"cmp"
 	"context"
+	"strings"
 
 	"google.golang.org/grpc/codes"
 
@@ -21,10 +22,19 @@ type Fence struct {
 type Condition func(*conditions)
 
 type conditions struct {
-	revision *int64
-	fences   []*pb.Fence
-	holds    []*Hold // those of the fences that belong to this process
-	err      error
+	namespace string // of the client that writes
+	revision  *int64
+	fences    []*pb.Fence
+	holds     []*Hold // those of the fences that belong to this process
+	err       error
+}
+
+// fence adds a fence of a hold, whose client may have another namespace.
+func (c *conditions) fence(h *Hold, f Fence) {
+	if own := h.session.client.namespace; own != c.namespace && !strings.HasPrefix(f.Name, "@") {
+		f.Name = "@" + own + "/" + f.Name
+	}
+	WhileValid(f)(c)
 }
 
 func (c *conditions) refuse(why error) { c.err = cmp.Or(c.err, why) }
@@ -49,7 +59,7 @@ func WhileHeld(h *Hold) Condition {
 	}
 	return func(c *conditions) {
 		c.holds = append(c.holds, h)
-		WhileValid(h.Fence())(c)
+		c.fence(h, h.Fence())
 	}
 }
 
@@ -61,7 +71,7 @@ func WhileAllHeld(s *LockSet) Condition {
 	return func(c *conditions) {
 		c.holds = append(c.holds, s.own())
 		for name, token := range s.Tokens() {
-			WhileValid(Fence{Name: name, Token: token})(c)
+			c.fence(s.own(), Fence{Name: name, Token: token})
 		}
 	}
 }
@@ -100,7 +110,8 @@ func isEmptyList[T any](list []T) bool { return list != nil && len(list) == 0 }
 
 // gather evaluates the conditions of a call, once for all its attempts. The writes of the returned context belong
 // to the holds that fence them.
-func gather(ctx context.Context, all []Condition) (_ context.Context, gathered conditions) {
+func (c *Client) gather(ctx context.Context, all []Condition) (context.Context, conditions) {
+	gathered := conditions{namespace: c.namespace}
 	if isEmptyList(all) {
 		gathered.refuse(invalid("the list of conditions is empty, so nothing guards the write; pass nil if that is intended"))
 	}
@@ -109,8 +120,8 @@ func gather(ctx context.Context, all []Condition) (_ context.Context, gathered c
 }
 
 // onlyFences is like gather, and refuses a condition that the call would ignore.
-func onlyFences(ctx context.Context, all []Condition) (context.Context, conditions) {
-	ctx, only := gather(ctx, all)
+func (c *Client) onlyFences(ctx context.Context, all []Condition) (context.Context, conditions) {
+	ctx, only := c.gather(ctx, all)
 	if only.revision != nil {
 		only.refuse(invalid("IfRevision is only for Put and Delete; in a transaction, use RevisionIs"))
 	}

@@ -132,7 +132,7 @@ func reading(keys *pb.KeyRange, limit int) Operation {
 // Commit runs a transaction at one revision. A false [Compare] is no error. If the token of a [WhileHeld] is stale,
 // nothing runs, and the error is [ErrLockLost].
 func (c *Client) Commit(ctx context.Context, t Transaction, conditions ...Condition) (CommitResult, error) {
-	ctx, only := onlyFences(ctx, conditions)
+	ctx, only := c.onlyFences(ctx, conditions)
 	if isEmptyList(t.When) || t.When == nil && len(t.Otherwise) > 0 {
 		only.refuse(invalid("When is empty, so Then would always run; add a Compare, or leave When and Otherwise out"))
 	}

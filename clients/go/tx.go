@@ -35,7 +35,7 @@ func (c *Client) Transact(ctx context.Context, change func(tx *Tx) error, condit
 	if change == nil {
 		return noFunction("Transact")
 	}
-	ctx, only := onlyFences(ctx, conditions)
+	ctx, only := c.onlyFences(ctx, conditions)
 	if only.err != nil {
 		return only.err
 	}

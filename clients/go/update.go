@@ -31,7 +31,7 @@ func (c *Client) Update(ctx context.Context, key string, change func(Value) ([]b
 	if change == nil {
 		return Value{}, noFunction("Update")
 	}
-	ctx, only := onlyFences(ctx, conditions)
+	ctx, only := c.onlyFences(ctx, conditions)
 	if only.err != nil {
 		return Value{}, only.err
 	}

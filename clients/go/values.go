@@ -49,7 +49,7 @@ func notFound(key string) error { return fmt.Errorf("%w: the key %s does not exi
 
 // Put stores a value of at most 1 MiB, and returns its revision.
 func (c *Client) Put(ctx context.Context, key string, data []byte, conditions ...Condition) (int64, error) {
-	ctx, only := gather(ctx, conditions)
+	ctx, only := c.gather(ctx, conditions)
 	return c.put(ctx, key, data, only)
 }
 
@@ -86,7 +86,7 @@ func keyRequest(key string, data []byte) *pb.HoldRequest_Hold {
 
 // Delete deletes a key, and reports whether it existed.
 func (c *Client) Delete(ctx context.Context, key string, conditions ...Condition) (bool, error) {
-	ctx, only := gather(ctx, conditions)
+	ctx, only := c.gather(ctx, conditions)
 	if only.err != nil {
 		return false, only.err
 	}
@@ -97,7 +97,7 @@ func (c *Client) Delete(ctx context.Context, key string, conditions ...Condition
 
 // DeletePrefix deletes all keys with a prefix at one revision, and returns their number.
 func (c *Client) DeletePrefix(ctx context.Context, prefix string, conditions ...Condition) (int, error) {
-	ctx, only := onlyFences(ctx, conditions)
+	ctx, only := c.onlyFences(ctx, conditions)
 	if only.err != nil {
 		return 0, only.err
 	}

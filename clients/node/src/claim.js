@@ -17,6 +17,8 @@ export class Claim {
   token = 0n;
   /** What the grant of a job, a shard or a set of locks says. */
   grant = { planned: "", attempt: 0, triggered: false, shard: 0, lock: "", fencingTokens: {} };
+  /** That of its client; empty if the sidecar chooses it. */
+  namespace = "";
   /** The error of the work of a job or a shard. */
   failure = "";
   /** How long the work of a job or a group may continue when its client is closed. */

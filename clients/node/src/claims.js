@@ -118,6 +118,7 @@ export class Claims {
   /** @param {Claim} claim */
   add(claim) {
     if (this.closed || (this.stopping && claim.isAssigned)) throw closed();
+    claim.namespace = this.settings.namespace;
     const count = this.#counts.get(claim.target) ?? 0;
     if (count >= CALLS_MAX) return this.#end(claim, tooManyCalls());
     this.#counts.set(claim.target, count + 1);

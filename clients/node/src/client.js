@@ -86,6 +86,7 @@ export class Client extends Values {
     super({
       timeoutMs,
       log: (message) => this.#log(message),
+      namespace: () => this.#namespace,
       isClosed: () => this.#claims.closed,
       started: () => this.#sidecar.startup.wait(),
       timedOut: () => this.#sidecar.failure("timed out"),

@@ -10,12 +10,20 @@ export class Fencing {
   #grants;
   #fences;
 
-  /** @param {Fences} [whileHeld] */
-  constructor(whileHeld = []) {
+  /**
+   * @param {string} namespace that of the client that writes
+   * @param {Fences} [whileHeld]
+   */
+  constructor(namespace, whileHeld = []) {
     const list = Array.isArray(whileHeld) ? whileHeld : [whileHeld];
     const given = Array.from(list, (fence) => (fence instanceof Candidate ? currentTerm(fence) : fence));
     this.#grants = given.filter((fence) => fence instanceof Grant);
-    this.#fences = given.flatMap((fence) => (fence instanceof LockSet ? fence.fence : [fence])).map(toFence);
+    this.#fences = given.flatMap((each) => {
+      const fences = (each instanceof LockSet ? each.fence : [each]).map(toFence);
+      const own = each instanceof Grant ? claimOf(each).namespace : "";
+      if (!own || own === namespace) return fences;
+      return fences.map((fence) => (fence.name.startsWith("@") ? fence : { ...fence, name: `@${own}/${fence.name}` }));
+    });
     this.forRequest();
   }
 

@@ -98,6 +98,7 @@ const PAGE_KEYS = 1000;
  * @typedef {object} Connection
  * @property {number} timeoutMs
  * @property {(message: string) => void} log
+ * @property {() => string} namespace
  * @property {() => boolean} isClosed
  * @property {() => Promise<void>} started resolves when the agent of the pod has connected
  * @property {() => SynodError} timedOut
@@ -181,7 +182,7 @@ export class Values {
   async put(key, value, conditions) {
     const { ifRevision, whileHeld } = readOptions("put", conditions, arguments[3]);
     const request = { ...keyRequest(key, ifRevision), value: toBase64(value) };
-    return BigInt((await this.#write("PutValue", request, new Fencing(whileHeld))).revision);
+    return BigInt((await this.#write("PutValue", request, this.#fencing(whileHeld))).revision);
   }
 
   /**
@@ -199,7 +200,7 @@ export class Values {
     toName("key", key);
     checkType("change", change, "function");
     Scope.checkOutside("update", this);
-    const fencing = new Fencing(readOptions("update", conditions, arguments[3]).whileHeld);
+    const fencing = this.#fencing(readOptions("update", conditions, arguments[3]).whileHeld);
     await this.#client.started();
     return repeat(this.#line, [key], async (deadline, _, turn) => {
       const { found, value } = await turn.during(this.#read(key, "0", deadline));
@@ -228,7 +229,7 @@ export class Values {
     checkType("the work", work, "function");
     check(!isGeneratorFunction(work), "the work is a generator, which would never run; use an async function");
     Scope.checkOutside("transact", this);
-    const fencing = new Fencing(readOptions("transact", conditions, arguments[2]).whileHeld);
+    const fencing = this.#fencing(readOptions("transact", conditions, arguments[2]).whileHeld);
     await this.#client.started();
     return repeat(this.#line, [], async (deadline, claim, turn) => {
       const attempt = new Attempt((key, atRevision) => turn.during(this.#read(key, atRevision, atRevision ? undefined : deadline)));
@@ -255,7 +256,7 @@ export class Values {
   async delete(key, conditions) {
     const { ifRevision, whileHeld } = readOptions("delete", conditions, arguments[2]);
     const request = keyRequest(key, ifRevision);
-    return (await this.#write("DeleteValue", request, new Fencing(whileHeld))).deleted;
+    return (await this.#write("DeleteValue", request, this.#fencing(whileHeld))).deleted;
   }
 
   /**
@@ -267,7 +268,7 @@ export class Values {
    */
   async deletePrefix(prefix, conditions) {
     const { whileHeld } = readOptions("deletePrefix", conditions, arguments[2]);
-    return (await this.#write("DeleteRange", toRange("prefix", prefix), new Fencing(whileHeld))).deleted;
+    return (await this.#write("DeleteRange", toRange("prefix", prefix), this.#fencing(whileHeld))).deleted;
   }
 
   /**
@@ -282,7 +283,7 @@ export class Values {
     // Unlike map, Array.from does not skip the holes of an array.
     const [success, failure] = [then, otherwise].map((operations) => Array.from(operations, toOperation));
     const request = { compares: Array.from(when, toCompare), success, failure };
-    const { succeeded, results, revision } = await this.#write("Commit", request, new Fencing(whileHeld));
+    const { succeeded, results, revision } = await this.#write("Commit", request, this.#fencing(whileHeld));
     return { succeeded, results: results.map(toResult), revision: BigInt(revision) };
   }
 
@@ -349,6 +350,11 @@ export class Values {
    */
   #read(key, atRevision, deadline) {
     return this.#client.call("ValueService/GetValue", { key, atRevision }, { deadline });
+  }
+
+  /** @param {Fences} [whileHeld] */
+  #fencing(whileHeld) {
+    return new Fencing(this.#client.namespace(), whileHeld);
   }
 
   /**

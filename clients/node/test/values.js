@@ -20,6 +20,14 @@ test("a candidate is a fence for the leadership that it has when the call begins
   assert.equal(`${(await synod.get("k")).data}`, "first");
 });
 
+test("holds fence the writes of a client of another namespace", async () => {
+  const candidate = synod.candidate("e");
+  await candidate.waitUntilElected();
+  const whileHeld = [candidate, await synod.lock("a"), await synod.lockAll(["b", "@other/c"])];
+  assert.ok(await sidecar.client().put("k", "v", { whileHeld }));
+  await candidate.close();
+});
+
 test("a fence survives JSON", async () => {
   for (const hold of [await synod.lead("e"), await synod.lockAll(["a", "b"])]) {
     const whileHeld = JSON.parse(JSON.stringify(hold.fence));

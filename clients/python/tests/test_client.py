@@ -322,6 +322,24 @@ def test_a_block_that_would_wait_for_itself_for_ever_is_refused(synod):
             assert outer.held
 
 
+def test_a_block_does_not_wait_for_itself_under_the_other_form_of_its_name(synod):
+    scoped = f"@{os.environ['SYNOD_NAMESPACE']}/a"
+    for outer, inner in (("a", scoped), (scoped, "a")):
+        with synod.lock(outer), pytest.raises(InvalidArgument, match="not reentrant"), synod.lock(inner):
+            pass
+    with synod.lock("a"), synod.lock("@other/a"):
+        pass
+
+
+def test_holds_fence_the_writes_of_a_client_of_another_namespace(synod):
+    with Client(namespace=os.environ["SYNOD_NAMESPACE"] + "-2") as other, synod.candidate("e") as candidate:
+        candidate.wait_until_elected()
+        with synod.lock("a") as lock, synod.lock_all(["b", "@other/c"]) as locks:
+            other.put("k", "1", while_held=[lock, locks, candidate])
+            other.update("k", lambda old: old + b"2", while_held=lock)
+        assert other.get("k").data == b"12"
+
+
 def test_freezegun_neither_stops_a_wait_nor_ends_a_hold(synod):
     run("""
 from freezegun import freeze_time

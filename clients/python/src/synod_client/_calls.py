@@ -92,7 +92,7 @@ class Caller:
     """Lets one `async def` serve threads and asyncio. If it is `blocking`, its coroutines never suspend."""
 
     def __init__(self, calls: Calls, blocking: bool) -> None:
-        self._calls, self.blocking = calls, blocking
+        self._calls, self.blocking, self.namespace = calls, blocking, calls._namespace
 
     async def session(self) -> Session:
         """Returns when the wait for the agent of the pod is over, which does not count towards a timeout."""

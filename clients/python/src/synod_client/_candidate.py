@@ -86,6 +86,7 @@ class Campaign:
     def __init__(self, session: Callable[[], Session], name: str, request: Message) -> None:
         self._current_session = session  # keeps the client alive
         self.session = session()
+        self.namespace = self.session.namespace
         self._changes = Changes()
         self.new_claim = partial(Claim, name, request, changes=self._changes)
         self._closed: SynodError | None = None

@@ -31,15 +31,16 @@ class Fences:
             raise InvalidArgument(text, "ARGUMENT_INVALID")
         self._given, self.each = given, [_resolved(each) for each in given]
 
-    def message(self) -> Message:
-        """Raises LockLost if one of the holds is known to be lost."""
+    def message(self, namespace: str) -> Message:
+        """The fences for a client of this namespace. Raises LockLost if one of the holds is known to be lost."""
         fences: list[Fence] = []
         for given, each in zip(self._given, self.each, strict=True):
             if isinstance(each, Hold):
                 # A candidate as a fence is no check after which work may run outside a block.
                 if not (isinstance(given, Candidate) and each._claim.check()):
                     each.ensure_held()
-                fences += each.fences if isinstance(each, LockSet) else [each.fence]
+                own = each.fences if isinstance(each, LockSet) else [each.fence]
+                fences += [fence._replace(name=each._scoped(fence.name, namespace)) for fence in own]
             else:
                 fences.append(each)
         return {"fences": [to_fence(*each) for each in fences]} if fences else {}

@@ -23,6 +23,8 @@ Self = TypeVar("Self", bound="Hold")
 class Source(Protocol):
     """Grants claims. It is a session, or the campaign of a candidate."""
 
+    namespace: str  # empty if the sidecar chooses it
+
     def inherited(self) -> bool: ...
     def add(self, claim: Claim) -> None: ...
     def update(self, claim: Claim) -> None: ...
@@ -297,13 +299,22 @@ class Hold(ProcessBound):
             and each.block.thread == block.thread
             and (each.block.task is block.task or not block.task)
             and getattr(each.hold(), "_source", None) is self._source  # another client may have another namespace
-            and each.target == claim.target
+            and self._scoped_target(each) == self._scoped_target(claim)
             and "key" not in (each.kind, claim.kind)
             and not (each.request.get("shared") and claim.request.get("shared"))
             and not each.whole  # the blocks of one candidate share its leadership
             and each.check()
         ]
         return claim.wait is None and len(rivals) >= claim.request.get("permits", 1)
+
+    def _scoped_target(self, claim: Claim) -> tuple[str, set[str]]:
+        kind, names = claim.target
+        return kind, {self._scoped(name) for name in names.split(",")}
+
+    def _scoped(self, name: str, reader: str = "") -> str:
+        """A name of its client, as a client of the namespace `reader` must write it."""
+        own = self._source.namespace if self._source else ""
+        return name if own in ("", reader) or name.startswith("@") else f"@{own}/{name}"
 
     def _outcome(self: Self) -> Self:
         claim = self._claim

@@ -43,7 +43,7 @@ _Part = TypeVar("_Part")
 
 class Session:
     def __init__(self, sidecar: Sidecar, ttl: float, identity: str, namespace: str) -> None:
-        self.sidecar, self.ttl, self.identity = sidecar, ttl, identity
+        self.sidecar, self.ttl, self.identity, self.namespace = sidecar, ttl, identity, namespace
         self.ping_seconds = min(ttl / 10, 1.0)
         self.closed = False
         self.stopping = False  # it takes no further run of a job, and leaves its groups

@@ -130,7 +130,7 @@ class _Attempts:
         return to_value(answer["value"]) if answer["found"] else None, int(answer["revision"])
 
     async def write(self, method: str, request: Message) -> Message:
-        request = request | self._fences.message()
+        request = request | self._fences.message(self.caller.namespace)
         self._write.sent = True
         try:
             answer = await self._call(method, request, writes=True)
@@ -313,7 +313,7 @@ async def _repeat(
     caller: Caller, fences: Fences, attempt: Callable[[_Attempts], Awaitable[Result]], keys: frozenset[str]
 ) -> Result:
     with Write(fences) as write:
-        fences.message()  # a hold that is lost needs no turn
+        fences.message(caller.namespace)  # a hold that is lost needs no turn
         session = await caller.session()
         text = "This update is inside the function of another one, which may be repeated or store nothing. Use one transact() for all keys."  # noqa: E501
         require(not any(each.is_open and each.session is session for each in _scopes.get()), text)

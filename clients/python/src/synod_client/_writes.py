@@ -123,7 +123,7 @@ class WriteCalls(Calls):
 
 async def _send(caller: Caller, request: _Request[Result], fences: Fences) -> Result:
     with Write(fences) as write:
-        message = request.message | fences.message()
+        message = request.message | fences.message(caller.namespace)
         write.sent = True
         return request.to_result(await caller.call(request.method, message, writes=True))
 

@@ -192,7 +192,7 @@ public final class Coordination implements AutoCloseable {
 
     /** Returns access to the values that the cluster stores. */
     public Values values() {
-        return new Values(this, Fences.NONE);
+        return new Values(this, Fences.none(client().namespace()));
     }
 
     /**

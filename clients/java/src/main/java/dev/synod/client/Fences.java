@@ -1,5 +1,6 @@
 package dev.synod.client;
 
+import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Fence;
@@ -11,28 +12,34 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The locks and leaderships that a write requires. Instances are immutable. */
-record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
-    static final Fences NONE = new Fences(List.of(), List.of());
+/**
+ * The locks and leaderships that a write requires. Instances are immutable.
+ *
+ * @param namespace that of the client that writes
+ */
+record Fences(String namespace, List<Fence> tokens, List<Candidacy> candidacies) {
+    static Fences none(String namespace) {
+        return new Fences(namespace, List.of(), List.of());
+    }
 
     Fences and(LockHandle lock) {
-        return andLock(given(lock).name(), lock.fencingToken());
+        return andLock(named(given(lock).work().namespace(), lock.name()), lock.fencingToken());
     }
 
     Fences and(LockSet locks) {
         Fences all = this;
         for (String name : given(locks).names()) {
-            all = all.andLock(name, locks.fencingToken(name));
+            all = all.andLock(named(locks.namespace(), name), locks.fencingToken(name));
         }
         return all;
     }
 
     Fences and(Run run) {
-        return andLock(given(run).name(), run.fencingToken());
+        return andLock(named(given(run).namespace(), run.name()), run.fencingToken());
     }
 
     Fences and(Shard shard) {
-        return andLock(given(shard).lock(), shard.fencingToken());
+        return andLock(named(given(shard).namespace(), shard.lock()), shard.fencingToken());
     }
 
     Fences and(Commit.NamedLockToken lock) {
@@ -40,7 +47,8 @@ record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
     }
 
     Fences and(Leadership leadership) {
-        return andElection(given(leadership).election(), leadership.fencingToken());
+        return andElection(named(given(leadership).work().namespace(), leadership.election()),
+                leadership.fencingToken());
     }
 
     Fences and(Commit.ElectionToken leader) {
@@ -48,7 +56,7 @@ record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
     }
 
     Fences and(Candidacy candidacy) {
-        return new Fences(tokens, appended(candidacies, given(candidacy)));
+        return new Fences(namespace, tokens, appended(candidacies, given(candidacy)));
     }
 
     boolean isEmpty() {
@@ -72,7 +80,7 @@ record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
                         ErrorReason.ERROR_REASON_NOT_LEADER,
                         "the %s does not lead, so nothing was written".formatted(candidacy));
             }
-            all.addAll(NONE.and(leadership).tokens);
+            all.addAll(none(namespace).and(leadership).tokens);
         }
         return all;
     }
@@ -88,6 +96,11 @@ record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
         return write.apply(current);
     }
 
+    /** The name of a hold as the writer must send it. The hold may be of a client of another namespace. */
+    private String named(String ofHold, String name) {
+        return ofHold.isEmpty() || ofHold.equals(namespace) ? name : '@' + ScopedNames.stored(ofHold, name);
+    }
+
     private Fences andLock(String name, FencingToken token) {
         return and(ClaimKind.CLAIM_KIND_LOCK, name, token);
     }
@@ -99,7 +112,7 @@ record Fences(List<Fence> tokens, List<Candidacy> candidacies) {
     private Fences and(ClaimKind kind, String name, FencingToken token) {
         Fence fence = Fence.newBuilder().setKind(kind).setName(given(name))
                 .setFencingToken(given(token).value()).build();
-        return new Fences(appended(tokens, fence), candidacies);
+        return new Fences(namespace, appended(tokens, fence), candidacies);
     }
 
     private static <T> List<T> appended(List<T> list, T last) {

@@ -27,6 +27,11 @@ public final class LockSet implements AutoCloseable {
                 (nothing, never) -> this.handles.forEach(handle -> handle.work().signal()));
     }
 
+    /** The namespace of its client. */
+    String namespace() {
+        return first.work().namespace();
+    }
+
     /** See {@link LockHandle#acquiredHere}. */
     LockSet acquiredHere() {
         handles.forEach(LockHandle::acquiredHere);

@@ -38,6 +38,11 @@ public final class Run {
         this.grant = grant;
     }
 
+    /** The namespace of its client. */
+    String namespace() {
+        return hold.namespace();
+    }
+
     /** Returns the name of the job, and of its lock. */
     public String name() {
         return hold.name();

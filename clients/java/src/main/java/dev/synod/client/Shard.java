@@ -37,6 +37,11 @@ public final class Shard implements Location {
         this.grant = grant;
     }
 
+    /** The namespace of its client. */
+    String namespace() {
+        return hold.namespace();
+    }
+
     /** Returns the number of this shard, from 0. */
     public int number() {
         return grant.getShard();

@@ -69,6 +69,11 @@ final class StreamHold {
         listeners = client.callbacks().newQueue();
     }
 
+    /** The namespace of its client. */
+    String namespace() {
+        return client.namespace();
+    }
+
     String name() {
         return request.getJob().getName();
     }

@@ -270,7 +270,7 @@ public final class Values {
      */
     public <R extends @Nullable Object> R transact(Function<Transaction, R> function) {
         Objects.requireNonNull(function, "the function is null");
-        var fixed = new Fences(fences.now(), List.of());
+        var fixed = new Fences(fences.namespace(), fences.now(), List.of());
         return Update.repeat(client(), coordination.turns(),
                 update -> new Transaction(client().namespace(),
                         (key, revision) -> readFor(update, key, revision, client().callNanos()))

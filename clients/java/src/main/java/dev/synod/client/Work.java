@@ -61,6 +61,11 @@ final class Work {
         this.token = token;
     }
 
+    /** The namespace of its client. */
+    String namespace() {
+        return client.namespace();
+    }
+
     /** Notes that the work was told to stop. */
     void signal() {
         if (!over.isDone() && signalled.complete(null)) {

@@ -141,6 +141,20 @@ final class SharedNamesTest {
     }
 
     @Test
+    void theHoldsOfAClientFenceTheWritesOfAClientOfAnotherNamespace() throws Exception {
+        Values fenced;
+        try (LockHandle lock = common.lock("stock").acquire();
+                LockSet set = common.lockAll(List.of("a", "@default/b")).acquire();
+                Candidacy boss = common.election("boss").candidate("first").start()) {
+            assertThat(boss.await(PATIENCE)).isPresent();
+            fenced = billing.values().whileHeld(lock);
+
+            assertThat(fenced.whileHeld(set).whileHeld(boss).put("n", ONE)).isPositive();
+        }
+        assertRefused(ERROR_REASON_FENCING_TOKEN_STALE, " @common/stock", () -> fenced.put("n", ONE));
+    }
+
+    @Test
     void bothFormsOfAnOwnLockAreOneLock() throws Exception {
         try (LockHandle plain = common.lock("stock").owner("o").acquire()) {
             common.lock("@common/stock").owner("o").acquire().close();
