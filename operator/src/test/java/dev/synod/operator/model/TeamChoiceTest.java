@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The teams without their own Synod namespace use {@code shared}. */
@@ -102,14 +103,28 @@ final class TeamChoiceTest {
     }
 
     @Test
-    void aRuleForOthersSharesTheNamesOfANewTeamUnlessOldTeamsMayUseThem() {
+    void aNewTeamWaitsForTheFieldIfARuleGivesOthersTheNamespaceWithItsName() {
         String rules = rule("agent:b", "a");
-        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("a a", "b b");
+        assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b b");
+        assertThat(lines("{namespace: a, synodNamespace: a}, {namespace: b}", rules))
+                .containsExactly("a a", "b b");
 
         runs("b", null);
         assertThat(lines("{namespace: a}, {namespace: b}", rules)).containsExactly("b");
         assertThat(choice("{namespace: a}, {namespace: b}", rules).undecided().get("a"))
                 .contains("use a if", "team.a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"agent:b, true", "*, true", "container:app, true", "agent:common, false"})
+    void aLaterTeamWaitsUnlessTheRulesForItsNameListOnlyThatTeam(String client, boolean waits) {
+        runs("b", "b");
+
+        Teams teams = choice("{namespace: b}, {namespace: common}",
+                rule("agent:common", "common") + "," + rule(client, "common"));
+
+        assertThat(teams.undecided().containsKey("common")).isEqualTo(waits);
+        assertThat(teams.accepted().allowed("common").isEmpty()).isEqualTo(waits);
     }
 
     @Test
@@ -119,6 +134,36 @@ final class TeamChoiceTest {
 
         assertThat(lines(allow, "")).containsExactly("a team.a", "old");
         assertThat(lines(allow, rule("agent:old", "shared"))).containsExactly("a a", "old");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*, team.a", "agent:old, team.a", "container:admin, a"})
+    void aNewTeamAvoidsItsPlainNameIfARuleGivesOldTeamsAllNames(String client, String name) {
+        runs("old", null);
+
+        assertThat(lines("{namespace: a}, {namespace: old}", rule(client, "*"))).first()
+                .isEqualTo("a " + name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'*'", "read, write, hold, break, administer"})
+    void aRuleThatAllowsEverybodyEverythingKeepsNoAccessToAReservedName(String verbs) {
+        runs("old", null);
+        bound = Map.of("old", Set.of("x"));
+
+        assertThat(lines("{namespace: a, synodNamespace: x}, {namespace: old}",
+                "{clients: ['*'], verbs: [%s], namespace: '*'}".formatted(verbs))).containsExactly("old");
+    }
+
+    @Test
+    void aNewTeamDoesNotGetTheNamesOfAnOldTeamThatWasRemoved() {
+        known.put("old", Optional.empty());
+        assertThat(lines("{namespace: a}", "")).containsExactly("a team.a");
+        assertThat(choice("{namespace: a}", rule("agent:old", "a")).undecided()).containsOnlyKeys("a");
+        assertThat(lines("{namespace: a}", rule("agent:old", "shared"))).containsExactly("a a");
+
+        bound = Map.of("old", Set.of("a"));
+        assertThat(lines("{namespace: a}", rule("agent:old", "shared"))).containsExactly("a team.a");
     }
 
     @Test
@@ -189,7 +234,7 @@ final class TeamChoiceTest {
 
     @Test
     void aFullRecordForgetsRemovedTeamsAndNoCurrentOne() {
-        IntStream.range(0, TeamRecord.TEAMS_MAX).forEach(it -> known.put("t" + it, Optional.empty()));
+        IntStream.range(0, TeamRecord.TEAMS_MAX).forEach(it -> known.put("t" + it, Optional.of("x")));
 
         assertThat(TeamRecord.read(TeamRecord.configMap(new Names("orders", "shop"), null,
                 choice("{namespace: a}", ""), known, Set.of()))).hasSize(TeamRecord.TEAMS_MAX)

@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import dev.synod.node.rpc.PeerPlaces;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,6 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,9 @@ final class Connections {
 
     private final String clients;
     private final int max;
+    private final Consumer<Channel> prepare;
     private final Set<Channel> open = new LinkedHashSet<>();
+    private @Nullable PeerPlaces places;
     private long refused;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
 
@@ -48,8 +52,22 @@ final class Connections {
      * @param clients name of the clients in messages
      */
     Connections(String clients, int max) {
+        this(clients, max, connection -> {});
+    }
+
+    /** @param prepare receives each new connection before it is registered */
+    Connections(String clients, int max, Consumer<Channel> prepare) {
+        this.prepare = prepare;
         this.clients = clients;
         this.max = max;
+    }
+
+    /**
+     * Treats each connection without one of these places as idle, and allows one more connection for each
+     * place of their reserve. Call it before the port opens.
+     */
+    void sharedBy(PeerPlaces shared) {
+        places = shared;
     }
 
     /** Creates server channels whose connections are counted here. */
@@ -66,12 +84,13 @@ final class Connections {
         @Override
         public void channelRead(ChannelHandlerContext server, Object message) {
             Channel connection = (Channel) message;
-            if (open.size() >= max && !closeIdle()) {
+            if (isFull() && !closeIdle()) {
                 refuse(connection);
                 return;
             }
             open.add(connection);
             connection.closeFuture().addListener(closed -> open.remove(connection));
+            prepare.accept(connection);
             server.fireChannelRead(connection);
             server.executor().execute(() -> CertificateEnd.of(connection));
         }
@@ -98,23 +117,41 @@ final class Connections {
         }
     }
 
+    private boolean isFull() {
+        return open.size() >= max + (places == null ? 0 : places.ofReserve());
+    }
+
     private boolean closeIdle() {
         for (Channel connection : open) {
-            Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
-            if (http != null && http.connection().numActiveStreams() == 0) {
-                ChannelHandlerContext context = connection.pipeline().context(http);
-                http.goAway(context, http.connection().remote().lastStreamCreated(),
-                        Http2Error.NO_ERROR.code(),
-                        Unpooled.copiedBuffer("closed while idle: too many connections",
-                                StandardCharsets.UTF_8),
-                        context.newPromise());
-                context.flush();
-                context.close(); // bypasses the handler, which would wait for a client that may be gone
+            if (isIdle(connection)) {
                 open.remove(connection);
+                dismiss(connection);
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isIdle(Channel connection) {
+        if (places != null) {
+            return !places.has(connection);
+        }
+        Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
+        return http != null && http.connection().numActiveStreams() == 0;
+    }
+
+    private static void dismiss(Channel connection) {
+        Http2ConnectionHandler http = connection.pipeline().get(Http2ConnectionHandler.class);
+        if (http == null) {
+            connection.unsafe().close(connection.voidPromise()); // it has not finished its TLS handshake
+            return;
+        }
+        ChannelHandlerContext context = connection.pipeline().context(http);
+        http.goAway(context, http.connection().remote().lastStreamCreated(), Http2Error.NO_ERROR.code(),
+                Unpooled.copiedBuffer("closed while idle: too many connections", StandardCharsets.UTF_8),
+                context.newPromise());
+        context.flush();
+        context.close(); // bypasses the handler, which would wait for a client that may be gone
     }
 
     private void refuse(Channel connection) {
