@@ -166,6 +166,11 @@ class Groups:
 
     async def _await_takeover(self, victims: list[Replica], fault: str) -> None:
         async def taken() -> bool:
+            # The faults follow each other so quickly that the shards are blamed, and their backoff grows to minutes.
+            request = {"namespace": NAMESPACE, "name": NAME}
+            group = (await self._cluster.call("GroupService/GetGroup", **request))["group"]
+            if any(each["crashes"] > 2 and "nextAttemptTime" in each for each in group["shardDetails"]):
+                await self._cluster.call("GroupService/ControlGroup", action="GROUP_ACTION_RETRY", **request)
             return _have_all_shards(replica for replica in self._live if replica not in victims)
 
         await until(f"all shards to run after {fault}", taken)

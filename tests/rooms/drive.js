@@ -104,7 +104,7 @@ const EVENTS = {
         await startServer(number, agent);
         await proxies.add(number);
     },
-    // This also separates the kill from the freeze. After two quick deaths of its owners, a shard waits 5 s longer.
+    // This also separates the kill from the freeze. After two quick deaths of its owners, a shard has a backoff.
     async outage() {
         await postgres.stop();
         await sleep(10_000);

@@ -269,6 +269,10 @@ const (
 	ErrorReason_ERROR_REASON_GROUP_FULL ErrorReason = 70
 	// FAILED_PRECONDITION: the stream already has a replica of the group; use another client for a second one.
 	ErrorReason_ERROR_REASON_GROUP_ALREADY_JOINED ErrorReason = 71
+	// NOT_FOUND: the group has neither replicas nor a plan.
+	ErrorReason_ERROR_REASON_GROUP_NOT_FOUND ErrorReason = 72
+	// FAILED_PRECONDITION: the group does not allow the action, for example because it has no shards.
+	ErrorReason_ERROR_REASON_GROUP_ACTION_REFUSED ErrorReason = 73
 )
 
 // Enum value maps for ErrorReason.
@@ -322,6 +326,8 @@ var (
 		63: "ERROR_REASON_JOB_ACTION_REFUSED",
 		70: "ERROR_REASON_GROUP_FULL",
 		71: "ERROR_REASON_GROUP_ALREADY_JOINED",
+		72: "ERROR_REASON_GROUP_NOT_FOUND",
+		73: "ERROR_REASON_GROUP_ACTION_REFUSED",
 	}
 	ErrorReason_value = map[string]int32{
 		"ERROR_REASON_UNSPECIFIED":           0,
@@ -372,6 +378,8 @@ var (
 		"ERROR_REASON_JOB_ACTION_REFUSED":    63,
 		"ERROR_REASON_GROUP_FULL":            70,
 		"ERROR_REASON_GROUP_ALREADY_JOINED":  71,
+		"ERROR_REASON_GROUP_NOT_FOUND":       72,
+		"ERROR_REASON_GROUP_ACTION_REFUSED":  73,
 	}
 )
 
@@ -746,7 +754,7 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x11CAUSE_TRANSFERRED\x10\x04\x12\x10\n" +
 	"\fCAUSE_BROKEN\x10\x05\x12\x18\n" +
 	"\x14CAUSE_SESSION_CLOSED\x10\x06\x12\x19\n" +
-	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xe3\f\n" +
+	"\x15CAUSE_SESSION_EXPIRED\x10\a*\xac\r\n" +
 	"\vErrorReason\x12\x1c\n" +
 	"\x18ERROR_REASON_UNSPECIFIED\x10\x00\x12\x1a\n" +
 	"\x16ERROR_REASON_NO_LEADER\x10\x01\x12\x1f\n" +
@@ -796,7 +804,9 @@ const file_synod_coordination_v1_common_proto_rawDesc = "" +
 	"\x1aERROR_REASON_JOB_NOT_FOUND\x10>\x12#\n" +
 	"\x1fERROR_REASON_JOB_ACTION_REFUSED\x10?\x12\x1b\n" +
 	"\x17ERROR_REASON_GROUP_FULL\x10F\x12%\n" +
-	"!ERROR_REASON_GROUP_ALREADY_JOINED\x10GB*\n" +
+	"!ERROR_REASON_GROUP_ALREADY_JOINED\x10G\x12 \n" +
+	"\x1cERROR_REASON_GROUP_NOT_FOUND\x10H\x12%\n" +
+	"!ERROR_REASON_GROUP_ACTION_REFUSED\x10IB*\n" +
 	"\x19dev.synod.coordination.v1B\vCommonProtoP\x01b\x06proto3"
 
 var (

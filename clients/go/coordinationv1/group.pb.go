@@ -10,6 +10,7 @@ import (
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	durationpb "google.golang.org/protobuf/types/known/durationpb"
+	timestamppb "google.golang.org/protobuf/types/known/timestamppb"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
@@ -83,7 +84,7 @@ func (ReplicaState) EnumDescriptor() ([]byte, []int) {
 	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{0}
 }
 
-// The state of a shard. A higher number is more serious.
+// The state of a shard.
 type ShardState int32
 
 const (
@@ -101,28 +102,35 @@ const (
 	ShardState_SHARD_STATE_STUCK ShardState = 5
 	// It has no owner, because work under another number of shards has not ended yet.
 	ShardState_SHARD_STATE_RESHARDING ShardState = 6
-	// Its work has recently failed at its owner. It starts again after a pause, and keeps this state for
-	// a minute after that; see recovered_shards.
+	// Its work has recently failed. It starts again after a backoff, and keeps this state until it has run for a minute;
+	// see recovered_shards.
 	ShardState_SHARD_STATE_FAILING ShardState = 7
-	// It has no owner, although a replica should take it. This lasts only a moment, unless replicas have an obstacle.
+	// It has no owner, although a replica should take it. This lasts only a moment, unless replicas have an obstacle, or
+	// all have died.
 	ShardState_SHARD_STATE_UNCLAIMED ShardState = 8
-	// At least two replicas in a row have died soon after they got it. It starts after a pause, which grows.
+	// At least two replicas in a row have died soon after they got it. It starts again after a backoff.
 	ShardState_SHARD_STATE_CRASHING ShardState = 9
+	// A person has paused it, so nobody runs it.
+	ShardState_SHARD_STATE_PAUSED ShardState = 10
+	// Its work has returned without an error. It starts again after a backoff.
+	ShardState_SHARD_STATE_WAITING ShardState = 11
 )
 
 // Enum value maps for ShardState.
 var (
 	ShardState_name = map[int32]string{
-		0: "SHARD_STATE_UNSPECIFIED",
-		1: "SHARD_STATE_RUNNING",
-		2: "SHARD_STATE_NO_CAPACITY",
-		3: "SHARD_STATE_MOVING",
-		4: "SHARD_STATE_STARTING",
-		5: "SHARD_STATE_STUCK",
-		6: "SHARD_STATE_RESHARDING",
-		7: "SHARD_STATE_FAILING",
-		8: "SHARD_STATE_UNCLAIMED",
-		9: "SHARD_STATE_CRASHING",
+		0:  "SHARD_STATE_UNSPECIFIED",
+		1:  "SHARD_STATE_RUNNING",
+		2:  "SHARD_STATE_NO_CAPACITY",
+		3:  "SHARD_STATE_MOVING",
+		4:  "SHARD_STATE_STARTING",
+		5:  "SHARD_STATE_STUCK",
+		6:  "SHARD_STATE_RESHARDING",
+		7:  "SHARD_STATE_FAILING",
+		8:  "SHARD_STATE_UNCLAIMED",
+		9:  "SHARD_STATE_CRASHING",
+		10: "SHARD_STATE_PAUSED",
+		11: "SHARD_STATE_WAITING",
 	}
 	ShardState_value = map[string]int32{
 		"SHARD_STATE_UNSPECIFIED": 0,
@@ -135,6 +143,8 @@ var (
 		"SHARD_STATE_FAILING":     7,
 		"SHARD_STATE_UNCLAIMED":   8,
 		"SHARD_STATE_CRASHING":    9,
+		"SHARD_STATE_PAUSED":      10,
+		"SHARD_STATE_WAITING":     11,
 	}
 )
 
@@ -273,12 +283,19 @@ type Group struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The name.
 	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
-	// The number of shards that is in force; 0 if no replica asks for shards.
+	// The number of shards that is in force; 0 if the group has no shards.
 	Shards int32 `protobuf:"varint,2,opt,name=shards,proto3" json:"shards,omitempty"`
-	// The replicas, sorted by identity. A group exists only while it has some.
+	// The replicas, sorted by identity. A group exists while it has replicas or a plan.
 	Replicas []*GroupReplica `protobuf:"bytes,3,rep,name=replicas,proto3" json:"replicas,omitempty"`
 	// The shards that are not RUNNING, with the most serious state first.
-	Exceptions    []*ShardSet `protobuf:"bytes,4,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	Exceptions []*ShardSet `protobuf:"bytes,4,rep,name=exceptions,proto3" json:"exceptions,omitempty"`
+	// What has happened to the shards that fail, wait, are reserved or are on trial, and what happens next. The most
+	// serious state is first. There are at most 64 entries, so further shards may be only in exceptions.
+	ShardDetails []*ShardDetail `protobuf:"bytes,5,rep,name=shard_details,json=shardDetails,proto3" json:"shard_details,omitempty"`
+	// Whether the cluster stores a plan for the group. The leading member writes one when a replica asks for shards.
+	HasPlan bool `protobuf:"varint,6,opt,name=has_plan,json=hasPlan,proto3" json:"has_plan,omitempty"`
+	// The shards that a replica still holds, although the plan lets nobody run them now.
+	StoppedShards []int32 `protobuf:"varint,7,rep,packed,name=stopped_shards,json=stoppedShards,proto3" json:"stopped_shards,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -341,6 +358,163 @@ func (x *Group) GetExceptions() []*ShardSet {
 	return nil
 }
 
+func (x *Group) GetShardDetails() []*ShardDetail {
+	if x != nil {
+		return x.ShardDetails
+	}
+	return nil
+}
+
+func (x *Group) GetHasPlan() bool {
+	if x != nil {
+		return x.HasPlan
+	}
+	return false
+}
+
+func (x *Group) GetStoppedShards() []int32 {
+	if x != nil {
+		return x.StoppedShards
+	}
+	return nil
+}
+
+// Shards with the same row in the plan. Replicas are named by their identity, or by their id if they have none.
+type ShardDetail struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Their numbers, in ascending order.
+	Shards []int32 `protobuf:"varint,1,rep,packed,name=shards,proto3" json:"shards,omitempty"`
+	// Their state.
+	State ShardState `protobuf:"varint,2,opt,name=state,proto3,enum=synod.coordination.v1.ShardState" json:"state,omitempty"`
+	// How often in a row their work has failed.
+	Failures int32 `protobuf:"varint,3,opt,name=failures,proto3" json:"failures,omitempty"`
+	// How many owners in a row have died within 30 s after they started the work.
+	Crashes int32 `protobuf:"varint,4,opt,name=crashes,proto3" json:"crashes,omitempty"`
+	// The replica at which the work has last failed or crashed; empty if there is none.
+	FailedAt string `protobuf:"bytes,5,opt,name=failed_at,json=failedAt,proto3" json:"failed_at,omitempty"`
+	// The error of the last failure; empty if there is none, or if the group has too many different errors.
+	Error string `protobuf:"bytes,6,opt,name=error,proto3" json:"error,omitempty"`
+	// Whether the work runs again, and has lasted longer than its last attempt.
+	IsRecovered bool `protobuf:"varint,7,opt,name=is_recovered,json=isRecovered,proto3" json:"is_recovered,omitempty"`
+	// The replica that runs them, or will run them next; empty if there is none.
+	Target string `protobuf:"bytes,8,opt,name=target,proto3" json:"target,omitempty"`
+	// Whether they are at the target only on trial.
+	IsTrial bool `protobuf:"varint,9,opt,name=is_trial,json=isTrial,proto3" json:"is_trial,omitempty"`
+	// When their backoff ends; unset if they are not in one.
+	NextAttemptTime *timestamppb.Timestamp `protobuf:"bytes,10,opt,name=next_attempt_time,json=nextAttemptTime,proto3" json:"next_attempt_time,omitempty"`
+	// Until when they wait for a ready replica with the identity in target; unset if they are not reserved.
+	ReservedUntilTime *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=reserved_until_time,json=reservedUntilTime,proto3" json:"reserved_until_time,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *ShardDetail) Reset() {
+	*x = ShardDetail{}
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ShardDetail) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ShardDetail) ProtoMessage() {}
+
+func (x *ShardDetail) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ShardDetail.ProtoReflect.Descriptor instead.
+func (*ShardDetail) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *ShardDetail) GetShards() []int32 {
+	if x != nil {
+		return x.Shards
+	}
+	return nil
+}
+
+func (x *ShardDetail) GetState() ShardState {
+	if x != nil {
+		return x.State
+	}
+	return ShardState_SHARD_STATE_UNSPECIFIED
+}
+
+func (x *ShardDetail) GetFailures() int32 {
+	if x != nil {
+		return x.Failures
+	}
+	return 0
+}
+
+func (x *ShardDetail) GetCrashes() int32 {
+	if x != nil {
+		return x.Crashes
+	}
+	return 0
+}
+
+func (x *ShardDetail) GetFailedAt() string {
+	if x != nil {
+		return x.FailedAt
+	}
+	return ""
+}
+
+func (x *ShardDetail) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
+func (x *ShardDetail) GetIsRecovered() bool {
+	if x != nil {
+		return x.IsRecovered
+	}
+	return false
+}
+
+func (x *ShardDetail) GetTarget() string {
+	if x != nil {
+		return x.Target
+	}
+	return ""
+}
+
+func (x *ShardDetail) GetIsTrial() bool {
+	if x != nil {
+		return x.IsTrial
+	}
+	return false
+}
+
+func (x *ShardDetail) GetNextAttemptTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.NextAttemptTime
+	}
+	return nil
+}
+
+func (x *ShardDetail) GetReservedUntilTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.ReservedUntilTime
+	}
+	return nil
+}
+
 // One participant of a group.
 type GroupReplica struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -374,7 +548,7 @@ type GroupReplica struct {
 	JoinRevision int64 `protobuf:"varint,14,opt,name=join_revision,json=joinRevision,proto3" json:"join_revision,omitempty"`
 	// Why it takes fewer shards than other replicas, for people; empty if it takes its share.
 	Obstacle string `protobuf:"bytes,15,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
-	// What the sidecars of other replicas need for their plan. The format is internal.
+	// Facts that its sidecar has reported. The format is internal.
 	Details []byte `protobuf:"bytes,16,opt,name=details,proto3" json:"details,omitempty"`
 	// The greatest number of owners in a row that have died soon after they started one of its shards. Since release
 	// 0.10.0.
@@ -383,13 +557,23 @@ type GroupReplica struct {
 	CrashBackoff *durationpb.Duration `protobuf:"bytes,18,opt,name=crash_backoff,json=crashBackoff,proto3" json:"crash_backoff,omitempty"`
 	// Those of failed_shards whose work runs again at this replica, and has succeeded. Since release 0.10.0.
 	RecoveredShards []int32 `protobuf:"varint,19,rep,packed,name=recovered_shards,json=recoveredShards,proto3" json:"recovered_shards,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The shards that the plan lets it run now.
+	AssignedShards []int32 `protobuf:"varint,20,rep,packed,name=assigned_shards,json=assignedShards,proto3" json:"assigned_shards,omitempty"`
+	// Whether its pod waits for the probe /healthz/work, and the plan has chosen probe_shards.
+	IsProbed bool `protobuf:"varint,21,opt,name=is_probed,json=isProbed,proto3" json:"is_probed,omitempty"`
+	// The shards that must work at this replica before its pod passes that probe. If there are none, any shard will do.
+	ProbeShards []int32 `protobuf:"varint,22,rep,packed,name=probe_shards,json=probeShards,proto3" json:"probe_shards,omitempty"`
+	// When its backoff ends, after which it gets a shard on trial; unset if it is not in one.
+	NextTrialTime *timestamppb.Timestamp `protobuf:"bytes,23,opt,name=next_trial_time,json=nextTrialTime,proto3" json:"next_trial_time,omitempty"`
+	// Whether another replica has the same identity and value. After a crash, that is normal for one TTL.
+	HasTwin       bool `protobuf:"varint,24,opt,name=has_twin,json=hasTwin,proto3" json:"has_twin,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GroupReplica) Reset() {
 	*x = GroupReplica{}
-	mi := &file_synod_coordination_v1_group_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -401,7 +585,7 @@ func (x *GroupReplica) String() string {
 func (*GroupReplica) ProtoMessage() {}
 
 func (x *GroupReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_group_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -414,7 +598,7 @@ func (x *GroupReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GroupReplica.ProtoReflect.Descriptor instead.
 func (*GroupReplica) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{2}
+	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *GroupReplica) GetId() string {
@@ -550,6 +734,41 @@ func (x *GroupReplica) GetRecoveredShards() []int32 {
 	return nil
 }
 
+func (x *GroupReplica) GetAssignedShards() []int32 {
+	if x != nil {
+		return x.AssignedShards
+	}
+	return nil
+}
+
+func (x *GroupReplica) GetIsProbed() bool {
+	if x != nil {
+		return x.IsProbed
+	}
+	return false
+}
+
+func (x *GroupReplica) GetProbeShards() []int32 {
+	if x != nil {
+		return x.ProbeShards
+	}
+	return nil
+}
+
+func (x *GroupReplica) GetNextTrialTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.NextTrialTime
+	}
+	return nil
+}
+
+func (x *GroupReplica) GetHasTwin() bool {
+	if x != nil {
+		return x.HasTwin
+	}
+	return false
+}
+
 // Shards with the same state.
 type ShardSet struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -563,7 +782,7 @@ type ShardSet struct {
 
 func (x *ShardSet) Reset() {
 	*x = ShardSet{}
-	mi := &file_synod_coordination_v1_group_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -575,7 +794,7 @@ func (x *ShardSet) String() string {
 func (*ShardSet) ProtoMessage() {}
 
 func (x *ShardSet) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_group_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_group_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -588,7 +807,7 @@ func (x *ShardSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ShardSet.ProtoReflect.Descriptor instead.
 func (*ShardSet) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{3}
+	return file_synod_coordination_v1_group_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ShardSet) GetState() ShardState {
@@ -609,7 +828,7 @@ var File_synod_coordination_v1_group_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\n" +
-	"!synod/coordination/v1/group.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\"\xbd\x02\n" +
+	"!synod/coordination/v1/group.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\"\xbd\x02\n" +
 	"\tGroupSpec\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06shards\x18\x02 \x01(\x05R\x06shards\x12\x1d\n" +
@@ -618,14 +837,30 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x0fprevious_shards\x18\x04 \x03(\x05R\x0epreviousShards\x12>\n" +
 	"\rfinish_within\x18\x05 \x01(\v2\x19.google.protobuf.DurationR\ffinishWithin\x12<\n" +
 	"\fsettle_after\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\vsettleAfter\x12>\n" +
-	"\rreturn_within\x18\a \x01(\v2\x19.google.protobuf.DurationR\freturnWithin\"\xb5\x01\n" +
+	"\rreturn_within\x18\a \x01(\v2\x19.google.protobuf.DurationR\freturnWithin\"\xc0\x02\n" +
 	"\x05Group\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06shards\x18\x02 \x01(\x05R\x06shards\x12?\n" +
 	"\breplicas\x18\x03 \x03(\v2#.synod.coordination.v1.GroupReplicaR\breplicas\x12?\n" +
 	"\n" +
 	"exceptions\x18\x04 \x03(\v2\x1f.synod.coordination.v1.ShardSetR\n" +
-	"exceptions\"\x9b\x05\n" +
+	"exceptions\x12G\n" +
+	"\rshard_details\x18\x05 \x03(\v2\".synod.coordination.v1.ShardDetailR\fshardDetails\x12\x19\n" +
+	"\bhas_plan\x18\x06 \x01(\bR\ahasPlan\x12%\n" +
+	"\x0estopped_shards\x18\a \x03(\x05R\rstoppedShards\"\xb1\x03\n" +
+	"\vShardDetail\x12\x16\n" +
+	"\x06shards\x18\x01 \x03(\x05R\x06shards\x127\n" +
+	"\x05state\x18\x02 \x01(\x0e2!.synod.coordination.v1.ShardStateR\x05state\x12\x1a\n" +
+	"\bfailures\x18\x03 \x01(\x05R\bfailures\x12\x18\n" +
+	"\acrashes\x18\x04 \x01(\x05R\acrashes\x12\x1b\n" +
+	"\tfailed_at\x18\x05 \x01(\tR\bfailedAt\x12\x14\n" +
+	"\x05error\x18\x06 \x01(\tR\x05error\x12!\n" +
+	"\fis_recovered\x18\a \x01(\bR\visRecovered\x12\x16\n" +
+	"\x06target\x18\b \x01(\tR\x06target\x12\x19\n" +
+	"\bis_trial\x18\t \x01(\bR\aisTrial\x12F\n" +
+	"\x11next_attempt_time\x18\n" +
+	" \x01(\v2\x1a.google.protobuf.TimestampR\x0fnextAttemptTime\x12J\n" +
+	"\x13reserved_until_time\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\x11reservedUntilTime\"\xe3\x06\n" +
 	"\fGroupReplica\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x14\n" +
@@ -648,7 +883,12 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\adetails\x18\x10 \x01(\fR\adetails\x12\x18\n" +
 	"\acrashes\x18\x11 \x01(\x05R\acrashes\x12>\n" +
 	"\rcrash_backoff\x18\x12 \x01(\v2\x19.google.protobuf.DurationR\fcrashBackoff\x12)\n" +
-	"\x10recovered_shards\x18\x13 \x03(\x05R\x0frecoveredShards\"[\n" +
+	"\x10recovered_shards\x18\x13 \x03(\x05R\x0frecoveredShards\x12'\n" +
+	"\x0fassigned_shards\x18\x14 \x03(\x05R\x0eassignedShards\x12\x1b\n" +
+	"\tis_probed\x18\x15 \x01(\bR\bisProbed\x12!\n" +
+	"\fprobe_shards\x18\x16 \x03(\x05R\vprobeShards\x12B\n" +
+	"\x0fnext_trial_time\x18\x17 \x01(\v2\x1a.google.protobuf.TimestampR\rnextTrialTime\x12\x19\n" +
+	"\bhas_twin\x18\x18 \x01(\bR\ahasTwin\"[\n" +
 	"\bShardSet\x127\n" +
 	"\x05state\x18\x01 \x01(\x0e2!.synod.coordination.v1.ShardStateR\x05state\x12\x16\n" +
 	"\x06shards\x18\x02 \x03(\x05R\x06shards*\x96\x01\n" +
@@ -657,7 +897,7 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x16REPLICA_STATE_STARTING\x10\x01\x12\x15\n" +
 	"\x11REPLICA_STATE_NEW\x10\x02\x12\x19\n" +
 	"\x15REPLICA_STATE_SETTLED\x10\x03\x12\x19\n" +
-	"\x15REPLICA_STATE_LEAVING\x10\x04*\x92\x02\n" +
+	"\x15REPLICA_STATE_LEAVING\x10\x04*\xc3\x02\n" +
 	"\n" +
 	"ShardState\x12\x1b\n" +
 	"\x17SHARD_STATE_UNSPECIFIED\x10\x00\x12\x17\n" +
@@ -669,7 +909,10 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x16SHARD_STATE_RESHARDING\x10\x06\x12\x17\n" +
 	"\x13SHARD_STATE_FAILING\x10\a\x12\x19\n" +
 	"\x15SHARD_STATE_UNCLAIMED\x10\b\x12\x18\n" +
-	"\x14SHARD_STATE_CRASHING\x10\tB)\n" +
+	"\x14SHARD_STATE_CRASHING\x10\t\x12\x16\n" +
+	"\x12SHARD_STATE_PAUSED\x10\n" +
+	"\x12\x17\n" +
+	"\x13SHARD_STATE_WAITING\x10\vB)\n" +
 	"\x19dev.synod.coordination.v1B\n" +
 	"GroupProtoP\x01b\x06proto3"
 
@@ -686,30 +929,37 @@ func file_synod_coordination_v1_group_proto_rawDescGZIP() []byte {
 }
 
 var file_synod_coordination_v1_group_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_synod_coordination_v1_group_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
+var file_synod_coordination_v1_group_proto_msgTypes = make([]protoimpl.MessageInfo, 5)
 var file_synod_coordination_v1_group_proto_goTypes = []any{
-	(ReplicaState)(0),           // 0: synod.coordination.v1.ReplicaState
-	(ShardState)(0),             // 1: synod.coordination.v1.ShardState
-	(*GroupSpec)(nil),           // 2: synod.coordination.v1.GroupSpec
-	(*Group)(nil),               // 3: synod.coordination.v1.Group
-	(*GroupReplica)(nil),        // 4: synod.coordination.v1.GroupReplica
-	(*ShardSet)(nil),            // 5: synod.coordination.v1.ShardSet
-	(*durationpb.Duration)(nil), // 6: google.protobuf.Duration
+	(ReplicaState)(0),             // 0: synod.coordination.v1.ReplicaState
+	(ShardState)(0),               // 1: synod.coordination.v1.ShardState
+	(*GroupSpec)(nil),             // 2: synod.coordination.v1.GroupSpec
+	(*Group)(nil),                 // 3: synod.coordination.v1.Group
+	(*ShardDetail)(nil),           // 4: synod.coordination.v1.ShardDetail
+	(*GroupReplica)(nil),          // 5: synod.coordination.v1.GroupReplica
+	(*ShardSet)(nil),              // 6: synod.coordination.v1.ShardSet
+	(*durationpb.Duration)(nil),   // 7: google.protobuf.Duration
+	(*timestamppb.Timestamp)(nil), // 8: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_group_proto_depIdxs = []int32{
-	6, // 0: synod.coordination.v1.GroupSpec.finish_within:type_name -> google.protobuf.Duration
-	6, // 1: synod.coordination.v1.GroupSpec.settle_after:type_name -> google.protobuf.Duration
-	6, // 2: synod.coordination.v1.GroupSpec.return_within:type_name -> google.protobuf.Duration
-	4, // 3: synod.coordination.v1.Group.replicas:type_name -> synod.coordination.v1.GroupReplica
-	5, // 4: synod.coordination.v1.Group.exceptions:type_name -> synod.coordination.v1.ShardSet
-	0, // 5: synod.coordination.v1.GroupReplica.state:type_name -> synod.coordination.v1.ReplicaState
-	6, // 6: synod.coordination.v1.GroupReplica.crash_backoff:type_name -> google.protobuf.Duration
-	1, // 7: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
-	8, // [8:8] is the sub-list for method output_type
-	8, // [8:8] is the sub-list for method input_type
-	8, // [8:8] is the sub-list for extension type_name
-	8, // [8:8] is the sub-list for extension extendee
-	0, // [0:8] is the sub-list for field type_name
+	7,  // 0: synod.coordination.v1.GroupSpec.finish_within:type_name -> google.protobuf.Duration
+	7,  // 1: synod.coordination.v1.GroupSpec.settle_after:type_name -> google.protobuf.Duration
+	7,  // 2: synod.coordination.v1.GroupSpec.return_within:type_name -> google.protobuf.Duration
+	5,  // 3: synod.coordination.v1.Group.replicas:type_name -> synod.coordination.v1.GroupReplica
+	6,  // 4: synod.coordination.v1.Group.exceptions:type_name -> synod.coordination.v1.ShardSet
+	4,  // 5: synod.coordination.v1.Group.shard_details:type_name -> synod.coordination.v1.ShardDetail
+	1,  // 6: synod.coordination.v1.ShardDetail.state:type_name -> synod.coordination.v1.ShardState
+	8,  // 7: synod.coordination.v1.ShardDetail.next_attempt_time:type_name -> google.protobuf.Timestamp
+	8,  // 8: synod.coordination.v1.ShardDetail.reserved_until_time:type_name -> google.protobuf.Timestamp
+	0,  // 9: synod.coordination.v1.GroupReplica.state:type_name -> synod.coordination.v1.ReplicaState
+	7,  // 10: synod.coordination.v1.GroupReplica.crash_backoff:type_name -> google.protobuf.Duration
+	8,  // 11: synod.coordination.v1.GroupReplica.next_trial_time:type_name -> google.protobuf.Timestamp
+	1,  // 12: synod.coordination.v1.ShardSet.state:type_name -> synod.coordination.v1.ShardState
+	13, // [13:13] is the sub-list for method output_type
+	13, // [13:13] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_group_proto_init() }
@@ -723,7 +973,7 @@ func file_synod_coordination_v1_group_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_group_proto_rawDesc), len(file_synod_coordination_v1_group_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   4,
+			NumMessages:   5,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -22,6 +22,63 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// What a person does with shards.
+type GroupAction int32
+
+const (
+	// Not allowed.
+	GroupAction_GROUP_ACTION_UNSPECIFIED GroupAction = 0
+	// Signals their work. Nobody runs them until they are resumed.
+	GroupAction_GROUP_ACTION_PAUSE GroupAction = 1
+	// Lets paused shards start at once.
+	GroupAction_GROUP_ACTION_RESUME GroupAction = 2
+	// Ends their backoff, and that of the replicas at which they have failed. A paused shard stays paused.
+	GroupAction_GROUP_ACTION_RETRY GroupAction = 3
+)
+
+// Enum value maps for GroupAction.
+var (
+	GroupAction_name = map[int32]string{
+		0: "GROUP_ACTION_UNSPECIFIED",
+		1: "GROUP_ACTION_PAUSE",
+		2: "GROUP_ACTION_RESUME",
+		3: "GROUP_ACTION_RETRY",
+	}
+	GroupAction_value = map[string]int32{
+		"GROUP_ACTION_UNSPECIFIED": 0,
+		"GROUP_ACTION_PAUSE":       1,
+		"GROUP_ACTION_RESUME":      2,
+		"GROUP_ACTION_RETRY":       3,
+	}
+)
+
+func (x GroupAction) Enum() *GroupAction {
+	p := new(GroupAction)
+	*p = x
+	return p
+}
+
+func (x GroupAction) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (GroupAction) Descriptor() protoreflect.EnumDescriptor {
+	return file_synod_coordination_v1_group_service_proto_enumTypes[0].Descriptor()
+}
+
+func (GroupAction) Type() protoreflect.EnumType {
+	return &file_synod_coordination_v1_group_service_proto_enumTypes[0]
+}
+
+func (x GroupAction) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use GroupAction.Descriptor instead.
+func (GroupAction) EnumDescriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_group_service_proto_rawDescGZIP(), []int{0}
+}
+
 // A request for one group.
 type GetGroupRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -208,7 +265,7 @@ func (x *ListGroupsRequest) GetPageToken() string {
 // A page of groups.
 type ListGroupsResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Sorted by name, as if each name ended with "/replica-".
+	// Sorted by name, as if each name ended with "/replica-", or without replicas with "/plan".
 	Groups []*Group `protobuf:"bytes,1,rep,name=groups,proto3" json:"groups,omitempty"`
 	// The token of the next page; empty on the last page.
 	NextPageToken string `protobuf:"bytes,2,opt,name=next_page_token,json=nextPageToken,proto3" json:"next_page_token,omitempty"`
@@ -390,6 +447,134 @@ func (x *WatchGroupResponse) GetGroup() *Group {
 	return nil
 }
 
+// A request to steer a group.
+type ControlGroupRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The name of the group.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	// What to do.
+	Action GroupAction `protobuf:"varint,3,opt,name=action,proto3,enum=synod.coordination.v1.GroupAction" json:"action,omitempty"`
+	// The number of one shard; unset for all.
+	Shard         *int32 `protobuf:"varint,4,opt,name=shard,proto3,oneof" json:"shard,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ControlGroupRequest) Reset() {
+	*x = ControlGroupRequest{}
+	mi := &file_synod_coordination_v1_group_service_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ControlGroupRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ControlGroupRequest) ProtoMessage() {}
+
+func (x *ControlGroupRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_group_service_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ControlGroupRequest.ProtoReflect.Descriptor instead.
+func (*ControlGroupRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_group_service_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *ControlGroupRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ControlGroupRequest) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ControlGroupRequest) GetAction() GroupAction {
+	if x != nil {
+		return x.Action
+	}
+	return GroupAction_GROUP_ACTION_UNSPECIFIED
+}
+
+func (x *ControlGroupRequest) GetShard() int32 {
+	if x != nil && x.Shard != nil {
+		return *x.Shard
+	}
+	return 0
+}
+
+// The result of ControlGroup.
+type ControlGroupResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The shards that the action has changed, in ascending order; empty if there was nothing to do.
+	Shards []int32 `protobuf:"varint,1,rep,packed,name=shards,proto3" json:"shards,omitempty"`
+	// A revision at which the plan has the change.
+	Revision      int64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ControlGroupResponse) Reset() {
+	*x = ControlGroupResponse{}
+	mi := &file_synod_coordination_v1_group_service_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ControlGroupResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ControlGroupResponse) ProtoMessage() {}
+
+func (x *ControlGroupResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_group_service_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ControlGroupResponse.ProtoReflect.Descriptor instead.
+func (*ControlGroupResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_group_service_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *ControlGroupResponse) GetShards() []int32 {
+	if x != nil {
+		return x.Shards
+	}
+	return nil
+}
+
+func (x *ControlGroupResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 var File_synod_coordination_v1_group_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_group_service_proto_rawDesc = "" +
@@ -417,13 +602,28 @@ const file_synod_coordination_v1_group_service_proto_rawDesc = "" +
 	"\x11bookmark_interval\x18\x03 \x01(\v2\x19.google.protobuf.DurationR\x10bookmarkInterval\"d\n" +
 	"\x12WatchGroupResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x122\n" +
-	"\x05group\x18\x02 \x01(\v2\x1c.synod.coordination.v1.GroupR\x05group2\xb3\x02\n" +
+	"\x05group\x18\x02 \x01(\v2\x1c.synod.coordination.v1.GroupR\x05group\"\xa8\x01\n" +
+	"\x13ControlGroupRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x12\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\x12:\n" +
+	"\x06action\x18\x03 \x01(\x0e2\".synod.coordination.v1.GroupActionR\x06action\x12\x19\n" +
+	"\x05shard\x18\x04 \x01(\x05H\x00R\x05shard\x88\x01\x01B\b\n" +
+	"\x06_shard\"J\n" +
+	"\x14ControlGroupResponse\x12\x16\n" +
+	"\x06shards\x18\x01 \x03(\x05R\x06shards\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision*t\n" +
+	"\vGroupAction\x12\x1c\n" +
+	"\x18GROUP_ACTION_UNSPECIFIED\x10\x00\x12\x16\n" +
+	"\x12GROUP_ACTION_PAUSE\x10\x01\x12\x17\n" +
+	"\x13GROUP_ACTION_RESUME\x10\x02\x12\x16\n" +
+	"\x12GROUP_ACTION_RETRY\x10\x032\x9c\x03\n" +
 	"\fGroupService\x12[\n" +
 	"\bGetGroup\x12&.synod.coordination.v1.GetGroupRequest\x1a'.synod.coordination.v1.GetGroupResponse\x12a\n" +
 	"\n" +
 	"ListGroups\x12(.synod.coordination.v1.ListGroupsRequest\x1a).synod.coordination.v1.ListGroupsResponse\x12c\n" +
 	"\n" +
-	"WatchGroup\x12(.synod.coordination.v1.WatchGroupRequest\x1a).synod.coordination.v1.WatchGroupResponse0\x01B0\n" +
+	"WatchGroup\x12(.synod.coordination.v1.WatchGroupRequest\x1a).synod.coordination.v1.WatchGroupResponse0\x01\x12g\n" +
+	"\fControlGroup\x12*.synod.coordination.v1.ControlGroupRequest\x1a+.synod.coordination.v1.ControlGroupResponseB0\n" +
 	"\x19dev.synod.coordination.v1B\x11GroupServiceProtoP\x01b\x06proto3"
 
 var (
@@ -438,33 +638,40 @@ func file_synod_coordination_v1_group_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_group_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_group_service_proto_msgTypes = make([]protoimpl.MessageInfo, 6)
+var file_synod_coordination_v1_group_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_synod_coordination_v1_group_service_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_synod_coordination_v1_group_service_proto_goTypes = []any{
-	(*GetGroupRequest)(nil),     // 0: synod.coordination.v1.GetGroupRequest
-	(*GetGroupResponse)(nil),    // 1: synod.coordination.v1.GetGroupResponse
-	(*ListGroupsRequest)(nil),   // 2: synod.coordination.v1.ListGroupsRequest
-	(*ListGroupsResponse)(nil),  // 3: synod.coordination.v1.ListGroupsResponse
-	(*WatchGroupRequest)(nil),   // 4: synod.coordination.v1.WatchGroupRequest
-	(*WatchGroupResponse)(nil),  // 5: synod.coordination.v1.WatchGroupResponse
-	(*Group)(nil),               // 6: synod.coordination.v1.Group
-	(*durationpb.Duration)(nil), // 7: google.protobuf.Duration
+	(GroupAction)(0),             // 0: synod.coordination.v1.GroupAction
+	(*GetGroupRequest)(nil),      // 1: synod.coordination.v1.GetGroupRequest
+	(*GetGroupResponse)(nil),     // 2: synod.coordination.v1.GetGroupResponse
+	(*ListGroupsRequest)(nil),    // 3: synod.coordination.v1.ListGroupsRequest
+	(*ListGroupsResponse)(nil),   // 4: synod.coordination.v1.ListGroupsResponse
+	(*WatchGroupRequest)(nil),    // 5: synod.coordination.v1.WatchGroupRequest
+	(*WatchGroupResponse)(nil),   // 6: synod.coordination.v1.WatchGroupResponse
+	(*ControlGroupRequest)(nil),  // 7: synod.coordination.v1.ControlGroupRequest
+	(*ControlGroupResponse)(nil), // 8: synod.coordination.v1.ControlGroupResponse
+	(*Group)(nil),                // 9: synod.coordination.v1.Group
+	(*durationpb.Duration)(nil),  // 10: google.protobuf.Duration
 }
 var file_synod_coordination_v1_group_service_proto_depIdxs = []int32{
-	6, // 0: synod.coordination.v1.GetGroupResponse.group:type_name -> synod.coordination.v1.Group
-	6, // 1: synod.coordination.v1.ListGroupsResponse.groups:type_name -> synod.coordination.v1.Group
-	7, // 2: synod.coordination.v1.WatchGroupRequest.bookmark_interval:type_name -> google.protobuf.Duration
-	6, // 3: synod.coordination.v1.WatchGroupResponse.group:type_name -> synod.coordination.v1.Group
-	0, // 4: synod.coordination.v1.GroupService.GetGroup:input_type -> synod.coordination.v1.GetGroupRequest
-	2, // 5: synod.coordination.v1.GroupService.ListGroups:input_type -> synod.coordination.v1.ListGroupsRequest
-	4, // 6: synod.coordination.v1.GroupService.WatchGroup:input_type -> synod.coordination.v1.WatchGroupRequest
-	1, // 7: synod.coordination.v1.GroupService.GetGroup:output_type -> synod.coordination.v1.GetGroupResponse
-	3, // 8: synod.coordination.v1.GroupService.ListGroups:output_type -> synod.coordination.v1.ListGroupsResponse
-	5, // 9: synod.coordination.v1.GroupService.WatchGroup:output_type -> synod.coordination.v1.WatchGroupResponse
-	7, // [7:10] is the sub-list for method output_type
-	4, // [4:7] is the sub-list for method input_type
-	4, // [4:4] is the sub-list for extension type_name
-	4, // [4:4] is the sub-list for extension extendee
-	0, // [0:4] is the sub-list for field type_name
+	9,  // 0: synod.coordination.v1.GetGroupResponse.group:type_name -> synod.coordination.v1.Group
+	9,  // 1: synod.coordination.v1.ListGroupsResponse.groups:type_name -> synod.coordination.v1.Group
+	10, // 2: synod.coordination.v1.WatchGroupRequest.bookmark_interval:type_name -> google.protobuf.Duration
+	9,  // 3: synod.coordination.v1.WatchGroupResponse.group:type_name -> synod.coordination.v1.Group
+	0,  // 4: synod.coordination.v1.ControlGroupRequest.action:type_name -> synod.coordination.v1.GroupAction
+	1,  // 5: synod.coordination.v1.GroupService.GetGroup:input_type -> synod.coordination.v1.GetGroupRequest
+	3,  // 6: synod.coordination.v1.GroupService.ListGroups:input_type -> synod.coordination.v1.ListGroupsRequest
+	5,  // 7: synod.coordination.v1.GroupService.WatchGroup:input_type -> synod.coordination.v1.WatchGroupRequest
+	7,  // 8: synod.coordination.v1.GroupService.ControlGroup:input_type -> synod.coordination.v1.ControlGroupRequest
+	2,  // 9: synod.coordination.v1.GroupService.GetGroup:output_type -> synod.coordination.v1.GetGroupResponse
+	4,  // 10: synod.coordination.v1.GroupService.ListGroups:output_type -> synod.coordination.v1.ListGroupsResponse
+	6,  // 11: synod.coordination.v1.GroupService.WatchGroup:output_type -> synod.coordination.v1.WatchGroupResponse
+	8,  // 12: synod.coordination.v1.GroupService.ControlGroup:output_type -> synod.coordination.v1.ControlGroupResponse
+	9,  // [9:13] is the sub-list for method output_type
+	5,  // [5:9] is the sub-list for method input_type
+	5,  // [5:5] is the sub-list for extension type_name
+	5,  // [5:5] is the sub-list for extension extendee
+	0,  // [0:5] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_group_service_proto_init() }
@@ -473,18 +680,20 @@ func file_synod_coordination_v1_group_service_proto_init() {
 		return
 	}
 	file_synod_coordination_v1_group_proto_init()
+	file_synod_coordination_v1_group_service_proto_msgTypes[6].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_group_service_proto_rawDesc), len(file_synod_coordination_v1_group_service_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   6,
+			NumEnums:      1,
+			NumMessages:   8,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_synod_coordination_v1_group_service_proto_goTypes,
 		DependencyIndexes: file_synod_coordination_v1_group_service_proto_depIdxs,
+		EnumInfos:         file_synod_coordination_v1_group_service_proto_enumTypes,
 		MessageInfos:      file_synod_coordination_v1_group_service_proto_msgTypes,
 	}.Build()
 	File_synod_coordination_v1_group_service_proto = out.File

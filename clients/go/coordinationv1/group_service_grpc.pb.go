@@ -19,23 +19,26 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	GroupService_GetGroup_FullMethodName   = "/synod.coordination.v1.GroupService/GetGroup"
-	GroupService_ListGroups_FullMethodName = "/synod.coordination.v1.GroupService/ListGroups"
-	GroupService_WatchGroup_FullMethodName = "/synod.coordination.v1.GroupService/WatchGroup"
+	GroupService_GetGroup_FullMethodName     = "/synod.coordination.v1.GroupService/GetGroup"
+	GroupService_ListGroups_FullMethodName   = "/synod.coordination.v1.GroupService/ListGroups"
+	GroupService_WatchGroup_FullMethodName   = "/synod.coordination.v1.GroupService/WatchGroup"
+	GroupService_ControlGroup_FullMethodName = "/synod.coordination.v1.GroupService/ControlGroup"
 )
 
 // GroupServiceClient is the client API for GroupService service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Shows groups. Replicas join them with HoldService.
+// Shows and steers groups. Replicas join them with HoldService.
 type GroupServiceClient interface {
 	// Returns one group. It has no replicas if it does not exist.
 	GetGroup(ctx context.Context, in *GetGroupRequest, opts ...grpc.CallOption) (*GetGroupResponse, error)
-	// Lists the groups that have replicas.
+	// Lists the groups that have replicas or a plan.
 	ListGroups(ctx context.Context, in *ListGroupsRequest, opts ...grpc.CallOption) (*ListGroupsResponse, error)
 	// Sends the whole group at once, and again after it has changed. Changes that follow each other quickly are merged.
 	WatchGroup(ctx context.Context, in *WatchGroupRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchGroupResponse], error)
+	// Pauses, resumes or retries one shard of a group, or all. It returns when the plan of the group has that change.
+	ControlGroup(ctx context.Context, in *ControlGroupRequest, opts ...grpc.CallOption) (*ControlGroupResponse, error)
 }
 
 type groupServiceClient struct {
@@ -85,18 +88,30 @@ func (c *groupServiceClient) WatchGroup(ctx context.Context, in *WatchGroupReque
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GroupService_WatchGroupClient = grpc.ServerStreamingClient[WatchGroupResponse]
 
+func (c *groupServiceClient) ControlGroup(ctx context.Context, in *ControlGroupRequest, opts ...grpc.CallOption) (*ControlGroupResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ControlGroupResponse)
+	err := c.cc.Invoke(ctx, GroupService_ControlGroup_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // GroupServiceServer is the server API for GroupService service.
 // All implementations must embed UnimplementedGroupServiceServer
 // for forward compatibility.
 //
-// Shows groups. Replicas join them with HoldService.
+// Shows and steers groups. Replicas join them with HoldService.
 type GroupServiceServer interface {
 	// Returns one group. It has no replicas if it does not exist.
 	GetGroup(context.Context, *GetGroupRequest) (*GetGroupResponse, error)
-	// Lists the groups that have replicas.
+	// Lists the groups that have replicas or a plan.
 	ListGroups(context.Context, *ListGroupsRequest) (*ListGroupsResponse, error)
 	// Sends the whole group at once, and again after it has changed. Changes that follow each other quickly are merged.
 	WatchGroup(*WatchGroupRequest, grpc.ServerStreamingServer[WatchGroupResponse]) error
+	// Pauses, resumes or retries one shard of a group, or all. It returns when the plan of the group has that change.
+	ControlGroup(context.Context, *ControlGroupRequest) (*ControlGroupResponse, error)
 	mustEmbedUnimplementedGroupServiceServer()
 }
 
@@ -115,6 +130,9 @@ func (UnimplementedGroupServiceServer) ListGroups(context.Context, *ListGroupsRe
 }
 func (UnimplementedGroupServiceServer) WatchGroup(*WatchGroupRequest, grpc.ServerStreamingServer[WatchGroupResponse]) error {
 	return status.Error(codes.Unimplemented, "method WatchGroup not implemented")
+}
+func (UnimplementedGroupServiceServer) ControlGroup(context.Context, *ControlGroupRequest) (*ControlGroupResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ControlGroup not implemented")
 }
 func (UnimplementedGroupServiceServer) mustEmbedUnimplementedGroupServiceServer() {}
 func (UnimplementedGroupServiceServer) testEmbeddedByValue()                      {}
@@ -184,6 +202,24 @@ func _GroupService_WatchGroup_Handler(srv interface{}, stream grpc.ServerStream)
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type GroupService_WatchGroupServer = grpc.ServerStreamingServer[WatchGroupResponse]
 
+func _GroupService_ControlGroup_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ControlGroupRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(GroupServiceServer).ControlGroup(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: GroupService_ControlGroup_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(GroupServiceServer).ControlGroup(ctx, req.(*ControlGroupRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // GroupService_ServiceDesc is the grpc.ServiceDesc for GroupService service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -198,6 +234,10 @@ var GroupService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListGroups",
 			Handler:    _GroupService_ListGroups_Handler,
+		},
+		{
+			MethodName: "ControlGroup",
+			Handler:    _GroupService_ControlGroup_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -233,6 +233,8 @@ final class SharedNamesTest {
                 until(() -> billing.group("@common/orders").replicas().size() == 2);
                 assertThat(post("GroupService/ListGroups", "'prefix':'@common/'"))
                         .contains("\"@common/orders\"");
+                assertThat(post("GroupService/ControlGroup",
+                        "'name':'@common/orders','action':'GROUP_ACTION_RETRY'")).startsWith("200");
 
                 billing.lock(shard.lock()).breakLock("a test");
                 until(() -> !shard.isHeld());

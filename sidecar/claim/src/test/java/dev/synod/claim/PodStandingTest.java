@@ -61,21 +61,6 @@ final class PodStandingTest {
     }
 
     @Test
-    void theBackoffBetweenTrialsDoublesAcrossRestarts() {
-        pod.observe(false, false);
-        pod.probe().ask(1);
-
-        for (long seconds : new long[] {10, 20, 40, 80, 160, 300, 300}) {
-            pod.lostWork();
-            pod.clientStarted();
-            nowNanos += seconds * 1_000_000_000 - 1;
-            assertThat(pod.forLastingWork()).isEqualTo(Standing.NOT_READY);
-            nowNanos++;
-            assertThat(pod.forLastingWork()).isEqualTo(Standing.ON_TRIAL);
-        }
-    }
-
-    @Test
     void theProbeStartsOnlyTheTrialOfLastingWork() {
         pod.observe(false, false);
 
@@ -87,8 +72,8 @@ final class PodStandingTest {
 
     @Test
     void theProbeWaitsForAllWork() {
-        pod.probe().add(nanos -> "");
-        Runnable leave = pod.probe().add(nanos -> "it fails");
+        pod.probe().add(() -> "");
+        Runnable leave = pod.probe().add(() -> "it fails");
         assertThat(pod.probe().ask(1)).isEqualTo("it fails");
 
         leave.run();

@@ -6,6 +6,7 @@ import dev.synod.cli.kubectl.ClusterStatusCommand;
 import dev.synod.cli.kubectl.OverviewCommand;
 import dev.synod.cli.kubectl.ReportCommand;
 import dev.synod.cli.kubectl.RequestCommand;
+import dev.synod.cli.kubectl.TeamGroupCommand;
 import dev.synod.cli.kubectl.TeamJobCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Spec;
             ""},
         subcommands = {ClusterStatusCommand.class, OverviewCommand.Locks.class,
             OverviewCommand.Elections.class, OverviewCommand.Jobs.class, TeamJobCommand.class,
-            OverviewCommand.Groups.class, OverviewCommand.Ui.class,
+            OverviewCommand.Groups.class, TeamGroupCommand.class, OverviewCommand.Ui.class,
             RequestCommand.Backup.class, RequestCommand.Restart.class, RequestCommand.Replace.class,
             ReportCommand.class},
         mixinStandardHelpOptions = true,

@@ -7,18 +7,17 @@ import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
 import dev.synod.group.Replica;
-import dev.synod.group.ReplicaDetails;
 import dev.synod.group.ReplicaState;
 import dev.synod.member.Answer;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
+import dev.synod.state.KeyRange;
 import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.BitSet;
 import java.util.List;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -58,16 +57,20 @@ final class GroupMetricsTest {
         return session;
     }
 
-    /** Stores a group of eight shards, whose shard 5 has ended two replicas. */
+    /** Stores a group of eight shards, whose replica of release 0.10.0 blames shard 5 for two deaths. */
     static void storeCrashing(Node member) {
         long session = store(member, 1, "shop/orders", 8, 0);
-        var details = new ReplicaDetails(Standing.READY, ReplicaDetails.Health.WORKING,
-                ReplicaDetails.Obstacle.NONE, 0, new BitSet(), BitSet.valueOf(new long[] {1 << 5}), 2,
-                new ReplicaDetails.Followed(0, 0), 0, List.of(), new BitSet(), List.of(), new BitSet(), -1,
-                false);
-        var out = new ByteWriter(32);
+        var out = new ByteWriter(64);
         out.writeBytes(record(8, 0));
-        out.writeBytes(details.encode());
+        out.writeBoolean(true);
+        IntStream.of(Standing.READY.ordinal(), 1, 0).forEach(out::writeByte); // working, without an obstacle
+        out.writeNaturalInt(0);
+        out.writeSizedBytes(Bytes.EMPTY);
+        out.writeSizedBytes(Bytes.of(new byte[] {1 << 5}));
+        out.writeNaturalInt(2);
+        out.writeLong(0);
+        out.writeNaturalInt(0);
+        out.writeByte(0);
         reply(member, Command.Commit.of(Request.unremembered(session),
                 new Operation.Put(
                         GroupNames.stored("shop/orders", GroupNames.REPLICA + Replica.id(session, "1")),
@@ -87,7 +90,7 @@ final class GroupMetricsTest {
     }
 
     @Test
-    void aGroupHasItsShardsByStateUntilItsReplicasAreGone() throws Exception {
+    void aGroupHasItsShardsByStateAlsoWhenItsReplicasHaveDied() throws Exception {
         try (var cluster = new Cluster(folder, 1)) {
             Node member = cluster.nodes.get(cluster.awaitLeader());
             reply(member, Command.Commit.of(Request.NONE,
@@ -103,6 +106,12 @@ final class GroupMetricsTest {
                     "synod_group_unserved_shards{orders,shop} 5.0"));
 
             reply(member, new Command.CloseSession(session));
+            soon(() -> assertThat(seriesWith(member, "state=\"unclaimed\"} 8")).containsOnly(
+                    "synod_groups 1.0", "synod_group_replicas{orders,shop} 0.0",
+                    "synod_group_shards{orders,shop,unclaimed} 8.0"));
+
+            reply(member, Command.Commit.of(Request.NONE,
+                    new Operation.Delete(KeyRange.of("shop/_synod-group/orders/plan"))));
             soon(() -> assertThat(seriesWith(member, "synod_groups 0")).hasSize(1));
         }
     }

@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
@@ -9,14 +10,20 @@ import com.google.protobuf.util.JsonFormat;
 import dev.synod.coordination.v1.BreakLockRequest;
 import dev.synod.coordination.v1.CheckFencingTokenRequest;
 import dev.synod.coordination.v1.ClaimKind;
+import dev.synod.coordination.v1.CommitRequest;
+import dev.synod.coordination.v1.ControlGroupRequest;
 import dev.synod.coordination.v1.FencingTokenState;
 import dev.synod.coordination.v1.GetGroupRequest;
+import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.GroupAction;
+import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.ListGroupsRequest;
 import dev.synod.coordination.v1.ListGroupsResponse;
 import dev.synod.coordination.v1.ListLocksRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ShardState;
 import dev.synod.coordination.v1.ValueServiceGrpc;
@@ -165,6 +172,111 @@ final class GroupTest {
         assertThat(group.getReplicas(0).getError()).isEqualTo("shard 0: no table");
     }
 
+    private List<Integer> control(String name, GroupAction action, int shard) {
+        return GroupServiceGrpc.newBlockingStub(sidecar.channel)
+                .controlGroup(ControlGroupRequest.newBuilder().setName(name).setAction(action).setShard(shard)
+                        .build())
+                .getShardsList();
+    }
+
+    @Test
+    void aPausedShardStopsAndStartsOnlyWhenItIsResumed() throws Exception {
+        HoldLines client = join(connect("web"), "orders", "0");
+        long token = client.granted(SHARD);
+
+        assertThat(control("orders", GroupAction.GROUP_ACTION_PAUSE, 0)).containsExactly(0);
+
+        assertThat(client.next("stop").toString()).contains("paused");
+        client.drop(SHARD);
+        client.ended(SHARD);
+        client.hold(SHARD, "'shardOf':'orders'");
+        Group paused = watchUntil("orders", group -> group.getReplicas(0).getShardsCount() == 0);
+        assertThat(paused.getExceptions(0).getState()).isEqualTo(ShardState.SHARD_STATE_PAUSED);
+        assertThat(control("orders", GroupAction.GROUP_ACTION_PAUSE, 0)).isEmpty();
+        assertThat(control("orders", GroupAction.GROUP_ACTION_RETRY, 0)).isEmpty();
+        client.ping();
+
+        assertThat(control("orders", GroupAction.GROUP_ACTION_RESUME, 0)).containsExactly(0);
+        assertThat(client.granted(SHARD)).isGreaterThan(token);
+    }
+
+    @Test
+    void retriesEndBackoffsThatTogetherWouldOutlastTheTest() throws Exception {
+        HoldLines client = join(connect("web"), "orders", "0");
+        for (int round = 1; round <= 12; round++) {
+            int failures = round;
+            client.granted(SHARD);
+            client.send("{'drop':{'id':2,'outcome':'JOB_OUTCOME_FAILED','error':'no table'}}");
+            client.ended(SHARD);
+            client.hold(SHARD, "'shardOf':'orders'");
+            watchUntil("orders", group -> group.getShardDetailsCount() > 0
+                    && group.getShardDetails(0).getFailures() == failures);
+
+            control("orders", GroupAction.GROUP_ACTION_RETRY, 0);
+        }
+    }
+
+    @Test
+    void aGroupWhoseReplicasHaveDiedIsStillShown() throws Exception {
+        HoldLines client = join(connect("web"), "orders", "0");
+        client.granted(SHARD);
+
+        client.send("{'close':{}}");
+
+        Group group = watchUntil("orders", shown -> shown.getReplicasCount() == 0);
+        assertThat(group.getHasPlan()).isTrue();
+        watchUntil("orders", shown -> shown.getExceptions(0).getState() == ShardState.SHARD_STATE_UNCLAIMED);
+        assertThat(pages("", 100)).flatMap(ListGroupsResponse::getGroupsList).map(Group::getName)
+                .containsExactly("orders");
+        assertThat(OverviewServiceGrpc.newBlockingStub(sidecar.channel)
+                .getOverview(GetOverviewRequest.getDefaultInstance()).getGroupsList()).map(Group::getName)
+                .containsExactly("default/orders");
+    }
+
+    @Test
+    void aReplicaThatLeavesAtOnceIsNotTakenForDead() throws Exception {
+        HoldLines client = connect("web");
+        client.hold(REPLICA, "'group':{'name':'orders','shards':1024,'maxShards':1,'previousShards':[0]}");
+        client.granted(REPLICA);
+        client.hold(SHARD, "'shardOf':'orders'");
+        client.granted(SHARD);
+
+        client.drop(REPLICA);
+        client.drop(SHARD);
+
+        await().atMost(Cluster.PATIENCE).until(() -> !group("orders").getHasPlan());
+    }
+
+    @Test
+    void replicasWithTheSameIdentityAndValueAreMarked() throws Exception {
+        for (String identity : List.of("other", "web", "web")) {
+            join(connect(identity), "orders", "");
+        }
+
+        assertThat(group("orders").getReplicasList()).map(GroupReplica::getHasTwin).containsExactly(false,
+                true, true);
+    }
+
+    @Test
+    void anActionThatIsImpossibleAndAWriteToAPlanAreRefused() throws Exception {
+        HoldLines client = join(connect("web"), "orders", "0");
+        client.granted(SHARD);
+        client.hold(3, "'group':{'name':'listed'}");
+        client.granted(3);
+        GroupAction pause = GroupAction.GROUP_ACTION_PAUSE;
+        var commit = CommitRequest.newBuilder();
+        commit.addSuccessBuilder().getPutBuilder().setKey("_synod-group/a/b/plan");
+
+        assertThatThrownBy(() -> control("missing", pause, 0)).hasMessageStartingWith("NOT_FOUND");
+        assertThatThrownBy(() -> control("listed", pause, 0)).hasMessageContaining("it has no shards");
+        assertThatThrownBy(() -> control("orders", pause, 1)).hasMessageContaining("allowed: 0 to 0");
+        assertThatThrownBy(() -> control("orders", GroupAction.GROUP_ACTION_UNSPECIFIED, 0))
+                .hasMessageContaining("allowed: 1 to 3");
+        assertThatThrownBy(() -> put("_synod-group/orders/plan", 1)).hasMessageContaining("only members");
+        assertThatThrownBy(() -> ValueServiceGrpc.newBlockingStub(sidecar.channel).commit(commit.build()))
+                .hasMessageContaining("only members");
+    }
+
     @Test
     void aBrokenLockEndsTheHoldOfItsShardOnly() throws Exception {
         HoldLines client = join(connect("web"), "orders", "0");
@@ -217,6 +329,7 @@ final class GroupTest {
         }
 
         assertThat(group("orders").getReplicasList()).isEmpty();
+        watchUntil("orders", group -> !group.getHasPlan());
         assertThat(LockServiceGrpc.newBlockingStub(sidecar.channel)
                 .listLocks(ListLocksRequest.getDefaultInstance()).getLocksList()).isEmpty();
     }
@@ -342,6 +455,8 @@ final class GroupTest {
             assertThat(client.ended(3)).startsWith("PERMISSION_DENIED");
         }
         assertThatThrownBy(() -> group("billing/orders")).isInstanceOf(StatusRuntimeException.class);
+        assertThatThrownBy(() -> control("billing/orders", GroupAction.GROUP_ACTION_PAUSE, 0))
+                .isInstanceOf(StatusRuntimeException.class);
 
         client.hold(3, "'lock':'_synod-group/billing/count-1'");
         assertThat(client.ended(3)).as("a lock of the group billing").startsWith("PERMISSION_DENIED");

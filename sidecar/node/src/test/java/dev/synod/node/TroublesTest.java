@@ -226,6 +226,19 @@ final class TroublesTest {
     }
 
     @Test
+    void aGroupWhoseReplicasHaveDiedIsReportedToTheOwnerOfItsNamespace() throws IOException {
+        HoldLines client = client("shipping", "ship-7");
+        client.hold(1, "'group':{'name':'@shipping/dead','shards':1,'previousShards':[0]}");
+        client.granted(1);
+        client.hold(2, "'shardOf':'@shipping/dead'");
+        client.granted(2);
+
+        client.send("{'close':{}}");
+
+        awaitTroubles("dead", "shipping: KIND_GROUP shipping/dead REASON_UNSERVED");
+    }
+
+    @Test
     void theOverviewThroughAnAgentHasTheOwnAndTheSharedNamesOfItsTeam() throws IOException {
         fail(client("audit", "a-0"), "@audit/seen");
         fail(client("shipping", "s-0"), "@common/seen");

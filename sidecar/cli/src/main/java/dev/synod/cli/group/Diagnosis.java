@@ -3,18 +3,18 @@ package dev.synod.cli.group;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import dev.synod.cli.command.Spans;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.ReplicaState;
+import dev.synod.coordination.v1.ShardDetail;
 import dev.synod.coordination.v1.ShardSet;
 import dev.synod.coordination.v1.ShardState;
-import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Why the shards of one state do not simply run. All views of groups show these sentences.
@@ -34,11 +34,16 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
                     "the work on %s was asked to stop for a move, but still runs".formatted(names(owners)),
                     "restart that pod, and change the application so that its work stops when asked");
             case SHARD_STATE_FAILING -> failing(group, set);
-            case SHARD_STATE_CRASHING -> crashing(owners);
-            case SHARD_STATE_STARTING -> starting(group);
+            case SHARD_STATE_CRASHING -> crashing(group, set, owners);
+            case SHARD_STATE_STARTING -> starting(group, set);
             case SHARD_STATE_RESHARDING -> resharding(group);
             case SHARD_STATE_UNCLAIMED -> unclaimed(group);
             case SHARD_STATE_NO_CAPACITY -> noCapacity(group);
+            case SHARD_STATE_PAUSED -> new Diagnosis(owners, "nobody runs it until group resume"
+                    + (owners.isEmpty() ? "" : "; the work on %s was asked to stop".formatted(names(owners))),
+                    "");
+            case SHARD_STATE_WAITING -> new Diagnosis(owners, story(details(group, set),
+                    "the work has returned without an error, and starts again after a backoff"), "");
             default -> new Diagnosis(owners, "this release of synodctl does not know the state",
                     "upgrade synodctl to the release of the members");
         };
@@ -49,9 +54,28 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
         if (set.getState() != ShardState.SHARD_STATE_FAILING) {
             return List.of();
         }
-        Set<Integer> recovered = group.getReplicasList().stream()
-                .flatMap(replica -> replica.getRecoveredShardsList().stream()).collect(toSet());
+        Set<Integer> recovered = Stream.concat(
+                details(group, set).stream().filter(ShardDetail::getIsRecovered)
+                        .map(ShardDetail::getShardsList),
+                group.getReplicasList().stream().map(GroupReplica::getRecoveredShardsList))
+                .flatMap(List::stream).collect(toSet());
         return set.getShardsList().stream().filter(recovered::contains).toList();
+    }
+
+    /** What the plan says about shards of a set. It says nothing about replicas of release 0.10.0. */
+    private static List<ShardDetail> details(Group group, ShardSet set) {
+        Set<Integer> shards = Set.copyOf(set.getShardsList());
+        return group.getShardDetailsList().stream()
+                .filter(detail -> !Collections.disjoint(shards, detail.getShardsList())).toList();
+    }
+
+    private static String story(List<ShardDetail> details, String otherwise) {
+        if (details.isEmpty()) {
+            return otherwise;
+        }
+        ShardDetail first = details.getFirst();
+        return (details.size() == 1 ? "" : "for example " + Phrases.shards(first.getShardsList()) + ": ")
+                + Phrases.story(first);
     }
 
     private static Diagnosis failing(Group group, ShardSet set) {
@@ -64,14 +88,17 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
                     "");
         }
         recovered.forEach(shards::remove);
-        List<GroupReplica> owners = owners(group, shards);
-        boolean failsAtSeveral = group.getReplicasList().stream()
-                .flatMap(replica -> replica.getFailedShardsList().stream()).filter(shards::contains)
-                .count() > shards.size();
-        return new Diagnosis(owners,
-                "the work has failed on %s%s, and is retried with a backoff of up to a minute%s".formatted(
-                        names(owners), owners.isEmpty() ? "" : " (" + owners.getFirst().getError() + ")",
-                        recovered.isEmpty() ? "" : "; recovered so far: " + recovered.size()),
+        List<GroupReplica> failed =
+                those(group, replica -> !Collections.disjoint(shards, replica.getFailedShardsList()));
+        boolean failsAtSeveral = failed.stream().flatMap(replica -> replica.getFailedShardsList().stream())
+                .filter(shards::contains).count() > shards.size();
+        List<GroupReplica> owners = owners(group, shards).stream().filter(failed::contains).toList();
+        List<GroupReplica> last = owners.isEmpty() ? failed : owners;
+        String cause = story(details(group, set).stream().filter(it -> !it.getIsRecovered()).toList(),
+                "the work has failed on %s%s, and is retried with a backoff of up to a minute".formatted(
+                        names(last), last.isEmpty() ? "" : " (" + last.getFirst().getError() + ")"));
+        return new Diagnosis(last,
+                cause + (recovered.isEmpty() ? "" : "; recovered so far: " + recovered.size()),
                 failsAtSeveral
                         ? """
                                 it fails on several replicas, so check the shard's data and the services \
@@ -79,28 +106,28 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
                         : "read the log of that pod; if a new version fails, undo its rollout");
     }
 
-    private static Diagnosis crashing(List<GroupReplica> owners) {
-        int crashes = owners.stream().mapToInt(GroupReplica::getCrashes).max().orElse(0);
-        long seconds = owners.stream().mapToLong(it -> it.getCrashBackoff().getSeconds()).max().orElse(0);
-        String attempt = seconds > 0
-                ? "%s starts the work again, up to %s after it got the shard".formatted(names(owners),
-                        Spans.text(Duration.ofSeconds(seconds)))
-                : "the current owner is " + names(owners);
-        return new Diagnosis(owners,
-                "%s replicas in a row have crashed soon after they started the work; %s"
-                        .formatted(crashes > 0 ? crashes : "several", attempt),
+    private static Diagnosis crashing(Group group, ShardSet set, List<GroupReplica> owners) {
+        List<ShardDetail> details = details(group, set).stream().filter(it -> it.getCrashes() > 0).toList();
+        Set<String> targets = details.stream().map(ShardDetail::getTarget).collect(toSet());
+        return new Diagnosis(details.isEmpty() ? owners : those(group, it -> targets.contains(name(it))),
+                story(details, """
+                        several replicas in a row have crashed soon after they started the work, which \
+                        starts again after a backoff""" + (owners.isEmpty() ? "" : " on " + names(owners))),
                 """
                         run kubectl logs --previous for the pods that have restarted; undo the rollout if \
                         they have a new version, or else check the data of these shards and the \
                         memory limit""");
     }
 
-    private static Diagnosis starting(Group group) {
+    private static Diagnosis starting(Group group, ShardSet set) {
         List<GroupReplica> starting =
                 those(group, replica -> replica.getState() == ReplicaState.REPLICA_STATE_STARTING);
-        return starting.isEmpty()
+        List<ShardDetail> reserved =
+                details(group, set).stream().filter(ShardDetail::hasReservedUntilTime).toList();
+        return starting.isEmpty() || !reserved.isEmpty()
                 ? new Diagnosis(starting,
-                        "no owner: reserved for a replica that has left and may return (return_within)",
+                        "no owner: " + story(reserved,
+                                "reserved for a replica that has left and may return (return_within)"),
                         "if this lasts, find the pod that is missing or not ready, with kubectl get pods")
                 : new Diagnosis(starting,
                         "no owner: %s just joined, and a new group waits 3 s for more replicas"
@@ -122,6 +149,11 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
     }
 
     private static Diagnosis unclaimed(Group group) {
+        if (group.getReplicasCount() == 0) {
+            return new Diagnosis(List.of(), "no owner: all replicas have died", """
+                    find out why with kubectl get pods and kubectl logs --previous; without a new replica, \
+                    the cluster forgets these shards after 15 min""");
+        }
         List<GroupReplica> hindered = those(group, replica -> !replica.getObstacle().isEmpty());
         if (!hindered.isEmpty()) {
             return new Diagnosis(hindered, "no owner; " + firstObstacle(hindered),
@@ -135,6 +167,9 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
     }
 
     private static Diagnosis noCapacity(Group group) {
+        if (group.getReplicasCount() == 0) {
+            return new Diagnosis(List.of(), "no owner: the group has no replica", "start a replica");
+        }
         List<GroupReplica> takers = takers(group);
         if (takers.isEmpty()) {
             List<GroupReplica> hindered = those(group, replica -> !replica.getObstacle().isEmpty());

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 
 /** Lists groups. */
 @Command(name = "list",
-        description = "List the groups that have replicas, with the states of their shards.",
+        description = "List the groups that have replicas or a plan, with the states of their shards.",
         footer = {"", "Examples:",
             "  synodctl group list",
             "  synodctl group list billing/ -o json"})

@@ -4,6 +4,7 @@ import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.admin.output.OutputOption;
 import dev.synod.api.ScopedNames;
+import dev.synod.cli.command.RepeatCommand;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.cli.sidecar.StuckViews;
@@ -21,9 +22,10 @@ import picocli.CommandLine.Spec;
 
 /** Shows one group. */
 @Command(name = "show",
-        description = "Show the replicas of a group with their shards, and why a shard does not run.",
+        description = "Show the replicas of a group, why a shard does not run, and what happens next.",
         exitCodeListHeading = "Exit status:%n",
-        exitCodeList = {"0:the group has replicas", "1:the group has no replica"},
+        exitCodeList = {"0:the group has replicas",
+            "1:the group has no replica; its shards are still shown while it has a plan"},
         footer = {"", "Examples:",
             "  synodctl group show orders",
             "  synodctl group show orders -o json"})
@@ -50,7 +52,7 @@ final class GroupShow implements Callable<Integer> {
                     work -> work.getKind() == StuckWork.Kind.KIND_SHARD && work.getName().equals(name));
         }
         Group group = response.getGroup();
-        if (group.getReplicasCount() == 0) {
+        if (group.getReplicasCount() == 0 && !group.getHasPlan()) {
             throw new CommandException(ExitStatus.NO,
                     "the group %s has no replica in the namespace %s; see synodctl group list".formatted(name,
                             ScopedNames.namespace(options.namespace(), name)));
@@ -58,7 +60,9 @@ final class GroupShow implements Callable<Integer> {
         StuckViews views = StuckViews.of(spec);
         output.print(GroupViews.tree(group, true).with("revision", response.getRevision())
                 .withIf(!stuck.isEmpty(), "stuckWork", views.trees(stuck)),
-                () -> GroupViews.text(group, true) + views.text(stuck));
-        return ExitStatus.OK.status();
+                () -> GroupViews.text(group, true)
+                        + GroupViews.commands(group, new RepeatCommand("synodctl", name, spec))
+                        + views.text(stuck));
+        return (group.getReplicasCount() == 0 ? ExitStatus.NO : ExitStatus.OK).status();
     }
 }

@@ -1,28 +1,44 @@
 package dev.synod.cli.group;
 
 import static dev.synod.cli.group.Diagnosis.name;
+import static dev.synod.cli.group.Phrases.ranges;
+import static dev.synod.cli.group.Phrases.shards;
 import static java.util.stream.Collectors.joining;
 
 import dev.synod.admin.output.Printable;
 import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
+import dev.synod.cli.command.RepeatCommand;
 import dev.synod.cli.sidecar.Claims;
 import dev.synod.cli.values.Values;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
+import dev.synod.coordination.v1.ShardDetail;
 import dev.synod.coordination.v1.ShardSet;
+import dev.synod.coordination.v1.ShardState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Shows groups as text, and as trees for JSON, YAML and the live page. */
 public final class GroupViews {
+    /** In other states, such as stuck, the row of the plan does not explain the state. */
+    private static final Set<ShardState> TOLD_BY_PLAN =
+            Set.of(ShardState.SHARD_STATE_FAILING, ShardState.SHARD_STATE_CRASHING,
+                    ShardState.SHARD_STATE_STARTING, ShardState.SHARD_STATE_PAUSED,
+                    ShardState.SHARD_STATE_WAITING);
+    private static final String OF_TWIN = "another replica has the same identity and value";
+    private static final String FOR_TWIN =
+            "if this lasts, give each process its own address, or run one in each pod";
+
     /** Shards that go from one replica to another. {@code from} is null if they have no owner. */
     private record Move(@Nullable GroupReplica from, GroupReplica to, List<Integer> shards) {}
 
@@ -43,7 +59,7 @@ public final class GroupViews {
 
     /** The smallest and the greatest number of shards that a replica holds. */
     private static String shares(Group group) {
-        if (group.getShards() == 0) {
+        if (group.getShards() == 0 || group.getReplicasCount() == 0) {
             return "";
         }
         IntSummaryStatistics shares =
@@ -65,7 +81,15 @@ public final class GroupViews {
             parts.add("%s %s fewer shards".formatted(hindered,
                     hindered == 1 ? "replica takes" : "replicas take"));
         }
+        int twins = twins(group).size();
+        if (twins > 0) {
+            parts.add(twins + " replicas have the same identity and value");
+        }
         return parts.toString();
+    }
+
+    private static List<GroupReplica> twins(Group group) {
+        return group.getReplicasList().stream().filter(GroupReplica::getHasTwin).toList();
     }
 
     /** Whether the number of shards of a replica is that of its group, or the replica wants no shards. */
@@ -81,18 +105,10 @@ public final class GroupViews {
     public static String text(Group group, boolean withValues) {
         var text = new StringBuilder("group     %s\nshards    %s\nstate     %s\n\n"
                 .formatted(Printable.line(group.getName()), group.getShards(), summary(group)));
-        text.append(replicas(group, withValues));
-        if (group.getExceptionsCount() > 0) {
-            Table exceptions = new Table("state", "shards", "reason");
-            var steps = new StringBuilder();
-            for (ShardSet set : group.getExceptionsList()) {
-                Diagnosis diagnosis = Diagnosis.of(group, set);
-                exceptions.row(shown(group, set), ranges(set.getShardsList()), diagnosis.cause());
-                if (!diagnosis.nextStep().isEmpty()) {
-                    steps.append("next step for %s: %s\n".formatted(state(set), diagnosis.nextStep()));
-                }
-            }
-            text.append('\n').append(exceptions).append(steps.isEmpty() ? "" : "\n" + steps);
+        text.append(
+                group.getReplicasCount() == 0 ? "the group has no replica\n" : replicas(group, withValues));
+        if (group.getExceptionsCount() + group.getShardDetailsCount() > 0) {
+            text.append('\n').append(reasons(group));
         }
         List<Move> moves = moves(group);
         if (!moves.isEmpty()) {
@@ -108,6 +124,74 @@ public final class GroupViews {
         return text + (notes.isEmpty() ? "" : "\n" + notes);
     }
 
+    /** A row for each story in the plan, and one for the other shards of each state; then the next steps. */
+    private static String reasons(Group group) {
+        Table table = new Table("state", "shards", "reason");
+        var steps = new StringBuilder();
+        List<ShardDetail> untold = new ArrayList<>(group.getShardDetailsList());
+        for (ShardSet set : group.getExceptionsList()) {
+            Set<Integer> rest = new LinkedHashSet<>(set.getShardsList());
+            for (ShardDetail detail : group.getShardDetailsList()) {
+                if (detail.getState() == set.getState() && TOLD_BY_PLAN.contains(set.getState())) {
+                    addStory(table, detail);
+                    untold.remove(detail);
+                    detail.getShardsList().forEach(rest::remove);
+                }
+            }
+            if (!rest.isEmpty()) {
+                ShardSet others = set.toBuilder().clearShards().addAllShards(rest).build();
+                table.row(shown(group, others), ranges(others.getShardsList()),
+                        Diagnosis.of(group, others).cause());
+            }
+            String nextStep = Diagnosis.of(group, set).nextStep();
+            if (!nextStep.isEmpty()) {
+                steps.append("next step for %s: %s\n".formatted(state(set), nextStep));
+            }
+        }
+        untold.forEach(detail -> addStory(table, detail));
+        return table + (steps.isEmpty() ? "" : "\n" + steps);
+    }
+
+    private static void addStory(Table table, ShardDetail detail) {
+        boolean isRecovered = detail.getIsRecovered() && detail.getState() == ShardState.SHARD_STATE_FAILING;
+        table.row(isRecovered ? "recovered" : state(detail.getState()), ranges(detail.getShardsList()),
+                Phrases.story(detail));
+    }
+
+    /** A paragraph with the commands that help now; empty if there are none. */
+    static String commands(Group group, RepeatCommand command) {
+        List<Integer> failing = new ArrayList<>();
+        List<Integer> paused = new ArrayList<>();
+        for (ShardSet set : group.getExceptionsList()) {
+            switch (set.getState()) {
+                case SHARD_STATE_FAILING, SHARD_STATE_CRASHING -> {
+                    failing.addAll(set.getShardsList());
+                    failing.removeAll(Set.copyOf(Diagnosis.recovered(group, set)));
+                }
+                case SHARD_STATE_PAUSED -> paused.addAll(set.getShardsList());
+                default -> {}
+            }
+        }
+        var lines = new StringJoiner("\n", "\n", "\n").setEmptyValue("");
+        boolean awaitsTrial = group.getReplicasList().stream().anyMatch(GroupReplica::hasNextTrialTime);
+        if (!failing.isEmpty() || awaitsTrial) {
+            lines.add("to try now, after a fix:")
+                    .add(command.ofGroup("retry", awaitsTrial ? null : only(failing)));
+        }
+        if (!failing.isEmpty()) {
+            lines.add("to stop the attempts of a shard:")
+                    .add(command.ofGroup("pause", failing.getFirst().toString()));
+        }
+        if (!paused.isEmpty()) {
+            lines.add("to end the pause:").add(command.ofGroup("resume", only(paused)));
+        }
+        return group.getHasPlan() ? lines.toString() : "";
+    }
+
+    private static @Nullable String only(List<Integer> shards) {
+        return shards.size() == 1 ? shards.getFirst().toString() : null;
+    }
+
     /** One sentence for each state of shards that needs attention, with its cause and the next step. */
     public static List<String> problems(Group group) {
         List<String> problems = new ArrayList<>();
@@ -118,6 +202,8 @@ public final class GroupViews {
                         diagnosis.cause(), diagnosis.nextStep()));
             }
         }
+        twins(group).stream().map(Diagnosis::name).distinct()
+                .forEach(twin -> problems.add("%s: %s. Next step: %s".formatted(twin, OF_TWIN, FOR_TWIN)));
         return problems;
     }
 
@@ -151,15 +237,36 @@ public final class GroupViews {
         if (!replica.getObstacle().isEmpty()) {
             notes.add(replica.getObstacle());
         }
+        if (replica.hasNextTrialTime()) {
+            notes.add("its next trial is at " + Phrases.time(replica.getNextTrialTime()));
+        }
+        if (replica.getIsProbed()) {
+            notes.add(probe(replica));
+        }
+        if (replica.getHasTwin()) {
+            notes.add(OF_TWIN + "; " + FOR_TWIN);
+        }
         if (replica.getStuckShardsCount() > 0) {
             notes.add("the work of %s was asked to stop, but still runs"
                     .formatted(shards(replica.getStuckShardsList())));
         }
         if (replica.getFailedShardsCount() > 0) {
-            notes.add("%s recently failed here; the last error: %s"
-                    .formatted(shards(replica.getFailedShardsList()), replica.getError()));
+            notes.add(shards(replica.getFailedShardsList()) + " recently failed here"
+                    + (replica.getError().isEmpty() ? "" : "; the last error: " + replica.getError()));
         }
         return notes;
+    }
+
+    private static String probe(GroupReplica replica) {
+        if (replica.getProbeShardsCount() == 0) {
+            return "its pod passes /healthz/work when any shard has worked here";
+        }
+        Set<Integer> held = Set.copyOf(replica.getShardsList());
+        List<Integer> missing =
+                replica.getProbeShardsList().stream().filter(shard -> !held.contains(shard)).toList();
+        return "its pod passes /healthz/work when the work of %s has succeeded here%s".formatted(
+                shards(replica.getProbeShardsList()),
+                missing.isEmpty() ? "" : "; not running here now: " + ranges(missing));
     }
 
     private static List<Move> moves(Group group) {
@@ -180,22 +287,6 @@ public final class GroupViews {
         return moves;
     }
 
-    private static String shards(List<Integer> numbers) {
-        return (numbers.size() == 1 ? "shard " : "shards ") + ranges(numbers);
-    }
-
-    /** Ascending numbers, as in {@code 0-3,7}. */
-    private static String ranges(List<Integer> numbers) {
-        var text = new StringJoiner(",");
-        for (int first = 0, last = 0; last < numbers.size(); last++) {
-            if (last + 1 == numbers.size() || numbers.get(last + 1) != numbers.get(last) + 1) {
-                text.add(numbers.get(first) + (first == last ? "" : "-" + numbers.get(last)));
-                first = last + 1;
-            }
-        }
-        return text.toString();
-    }
-
     /**
      * A group with its replicas, its moves and the shards that do not run.
      *
@@ -209,10 +300,30 @@ public final class GroupViews {
                         .map(replica -> tree(group, replica, withValues).fields()).toList())
                 .with("exceptions",
                         group.getExceptionsList().stream().map(set -> tree(group, set).fields()).toList())
+                .with("shardDetails",
+                        group.getShardDetailsList().stream().map(detail -> tree(detail).fields()).toList())
                 .with("moves", moves(group).stream().map(move -> new Tree()
                         .with("from", move.from == null ? null : name(move.from))
                         .with("to", name(move.to))
                         .with("shards", move.shards).fields()).toList());
+    }
+
+    private static Tree tree(ShardDetail detail) {
+        return new Tree()
+                .with("state", state(detail.getState()))
+                .with("shards", detail.getShardsList())
+                .with("failures", detail.getFailures())
+                .with("crashes", detail.getCrashes())
+                .with("failedAt", detail.getFailedAt())
+                .with("error", detail.getError())
+                .with("recovered", detail.getIsRecovered())
+                .with("target", detail.getTarget())
+                .with("trial", detail.getIsTrial())
+                .with("nextAttempt",
+                        detail.hasNextAttemptTime() ? Phrases.instant(detail.getNextAttemptTime()) : null)
+                .with("reservedUntil", detail.hasReservedUntilTime()
+                        ? Phrases.instant(detail.getReservedUntilTime())
+                        : null);
     }
 
     private static Tree tree(Group group, ShardSet set) {
@@ -240,6 +351,10 @@ public final class GroupViews {
                 .with("obstacle", replica.getObstacle())
                 .with("stuckShards", replica.getStuckShardsList())
                 .with("crashes", replica.getCrashes())
+                .with("nextTrial",
+                        replica.hasNextTrialTime() ? Phrases.instant(replica.getNextTrialTime()) : null)
+                .with("probeShards", replica.getIsProbed() ? replica.getProbeShardsList() : null)
+                .with("hasTwin", replica.getHasTwin())
                 .with("joinRevision", replica.getJoinRevision());
     }
 
@@ -253,6 +368,10 @@ public final class GroupViews {
     }
 
     private static String state(ShardSet set) {
-        return Claims.word(set.getState(), "SHARD_STATE_");
+        return state(set.getState());
+    }
+
+    private static String state(ShardState state) {
+        return Claims.word(state, "SHARD_STATE_");
     }
 }

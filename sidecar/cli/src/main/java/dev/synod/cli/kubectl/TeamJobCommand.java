@@ -2,7 +2,6 @@ package dev.synod.cli.kubectl;
 
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
-import dev.synod.admin.output.OutputOption;
 import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.RepeatCommand;
 import dev.synod.cli.command.Times;
@@ -11,20 +10,14 @@ import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs a command of {@code synodctl job} in a pod of the team, so that the rights of the team apply. */
 @Command(name = "job",
@@ -40,18 +33,12 @@ import picocli.CommandLine.Spec;
             "  kubectl synod job show report -n billing",
             "  kubectl synod job trigger report --wait",
             "  kubectl synod job pause report"})
-public final class TeamJobCommand implements Callable<Integer> {
+public final class TeamJobCommand extends TeamCommand {
     private static final List<String> CONTROLS = List.of("trigger", "pause", "resume", "stop");
     private static final String ATTACHED = "--attached";
     private static final int TRIES_MAX = 5;
     private static final Duration PAUSE = Duration.ofSeconds(2);
     private static final int PAUSES_MAX = 300;
-
-    @Spec CommandSpec spec = CommandSpec.create();
-
-    @Mixin private ClusterOptions options = new ClusterOptions();
-
-    @Mixin private OutputOption output = new OutputOption();
 
     // spotless:off
     @Parameters(index = "0", paramLabel = "ACTION",
@@ -71,14 +58,6 @@ public final class TeamJobCommand implements Callable<Integer> {
     @Option(names = "--force",
             description = "With stop: free the lock of the job at once, even if the run still works.")
     private boolean isForced;
-
-    @Option(names = "--pod", paramLabel = "NAME",
-            description = "The pod to use; default the newest one whose agent has enough memory.")
-    private @Nullable String pod;
-
-    @Option(names = "--synod-namespace", paramLabel = "NAME",
-            description = "The Synod namespace of the job; default that of the pod.")
-    private @Nullable String synodNamespace;
     // spotless:on
 
     @Override
@@ -97,45 +76,11 @@ public final class TeamJobCommand implements Callable<Integer> {
         if (isForced && !action.equals("stop")) {
             throw new CommandException(ExitStatus.USAGE, "--force has no effect on %s".formatted(action));
         }
-        Kubectl kubectl = options.inNamespace();
-        TeamAgents all = TeamAgents.list(kubectl, options.name());
-        TeamAgents agents = pod == null ? all.staying() : all.named(pod);
-        String source = agents.source();
-        if (source != null) {
-            return run(kubectl, agents.best().orElseThrow(() -> new CommandException(ExitStatus.UNAVAILABLE,
-                    """
-                            this command could end an agent whose memory limit is below 128Mi; raise \
-                            synod.dev/agent-memory-limit of one workload, or name another pod or a \
-                            member with --pod""")),
-                    () -> TeamAgents.list(kubectl, source).staying().best());
-        }
-        if (pod != null) {
-            return run(kubectl, pod, () -> Optional.ofNullable(pod));
-        }
-        Cluster cluster = options.isBound() ? clusterOfTeam() : options.findToChange("job " + action);
-        return run(cluster.kubectl(), member(cluster).orElseThrow(cluster::withoutMembers),
-                () -> member(cluster.current()));
+        return runInPod("job " + action);
     }
 
-    /** A member would otherwise use its own Synod namespace, where a job may have the same name. */
-    private Cluster clusterOfTeam() {
-        ClusterOptions.Selected selected = options.select();
-        Binding binding = Objects.requireNonNull(selected.binding());
-        if (synodNamespace == null && !binding.synodNamespace().isEmpty()) {
-            synodNamespace = binding.synodNamespace();
-        }
-        if (synodNamespace != null && selected.sidecars() instanceof Cluster cluster) {
-            return cluster;
-        }
-        throw binding.withoutAgents();
-    }
-
-    private static Optional<String> member(Cluster cluster) {
-        return cluster.bestMembers("").stream().findFirst();
-    }
-
-    /** @param best finds the pod in which a wait continues */
-    private int run(Kubectl kubectl, String first, Supplier<Optional<String>> best)
+    @Override
+    int run(Kubectl kubectl, String first, Supplier<Optional<String>> best)
             throws InterruptedException {
         List<String> flags = new ArrayList<>();
         if (CONTROLS.contains(action)) {
@@ -191,16 +136,10 @@ public final class TeamJobCommand implements Callable<Integer> {
 
     private int exec(Kubectl kubectl, String chosen, String format, List<String> flags, Consumer<String> out)
             throws InterruptedException {
-        List<String> words = new ArrayList<>(List.of("exec", chosen, "--container=" + Cluster.SIDECAR, "--",
-                "synodctl", "job", action, "--output=" + format.toLowerCase(Locale.ROOT)));
-        words.addAll(flags);
+        List<String> words = words(chosen, List.of("job", action), format, flags, name);
         if (flags.contains(ATTACHED)) {
             words.add(2, "--stdin");
         }
-        if (synodNamespace != null) {
-            words.add("--namespace=" + synodNamespace);
-        }
-        words.addAll(List.of("--", name));
         return kubectl.pass(words, out, Notices.ofProgram(spec));
     }
 

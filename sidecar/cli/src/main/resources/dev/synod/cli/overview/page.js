@@ -22,7 +22,7 @@
  *   pausedBy: string | null, triggeredBy: string | null, repeat: string | null, reason: string,
  *   nextStep: string }} Job
  * @typedef {{ id: string, identity: string, state: string, shards: number[], shardCount: number,
- *   shardCountInForce: boolean, stuckShards: number[], obstacle: string, error: string }} Replica
+ *   shardCountInForce: boolean, stuckShards: number[], obstacle: string, error: string, hasTwin: boolean }} Replica
  * @typedef {{ name: string, shards: number, replicas: Replica[],
  *   exceptions: { state: string, shards: number[], recoveredShards: number[], reason: string, nextStep: string }[],
  *   moves: { from: string | null, to: string, shards: number[] }[] }} Group
@@ -56,7 +56,8 @@ const CAUSES = {
 
 /** Other outcomes of runs, and states of jobs and shards, are red. @type {Record<string, string>} */
 const COLOURS = { succeeded: "green", running: "blue", missed: "amber", paused: "amber", stopped: "amber",
-  skipped: "amber", moving: "blue", starting: "blue", resharding: "amber", "no-capacity": "amber", recovered: "green" };
+  skipped: "amber", moving: "blue", starting: "blue", resharding: "amber", "no-capacity": "amber", recovered: "green",
+  waiting: "blue" };
 const CLOCK = new Intl.DateTimeFormat("en-GB", {
   day: "numeric", month: "short", hour: "2-digit", minute: "2-digit", second: "2-digit" });
 
@@ -251,9 +252,10 @@ function firstLines(items, lines) {
 }
 
 /** @param {Replica} replica */
-const replicaNotes = ({ shardCount, shardCountInForce, stuckShards, obstacle, error }) => [
+const replicaNotes = ({ shardCount, shardCountInForce, stuckShards, obstacle, error, hasTwin }) => [
   shardCountInForce ? "" : `is set to ${shardCount} shards, but the group uses a different number`,
   stuckShards.length ? `was asked to stop, but still runs: ${ranges(stuckShards)}` : "", obstacle, error,
+  hasTwin ? "another replica has the same identity and value" : "",
 ].filter(Boolean);
 
 /** @param {Replica} replica */

@@ -194,9 +194,38 @@ final class GroupCommandsTest {
 
         awaitNotes("failing", 4);
 
-        assertThat(awaitShown("failing", "failing +0 .*exit status 7")).doesNotContain("dev.synod");
+        assertThat(awaitShown("failing", "failing +0 [^\n]*exit status 7[^\n]*next attempt at "))
+                .doesNotContain("dev.synod")
+                .contains("\n  synodctl group pause failing --shard 0 --endpoint");
+        await().atMost(PATIENCE).until(() -> ask("group retry failing").out(),
+                "retrying shard 0 of the group failing\n"::equals);
         assertThat(notes("failing")).filteredOn(note -> note.shard == 1).singleElement().matches(Note::runs);
         assertThat(replica.cancel(true)).isTrue();
+    }
+
+    @Test
+    void aPauseStopsTheCommandOfAShardAndOutlastsTheReplicas() {
+        Future<Run> first = replica("paused --shards 2", WORKS);
+        List<Note> starts = awaitNotes("paused", 2);
+
+        assertThat(ask("group pause paused --shard 1").out()).contains("paused shard 1 of the group");
+        await().atMost(PATIENCE).untilAsserted(
+                () -> assertThat(starts).filteredOn(Note::runs).map(Note::shard).containsExactly(0));
+        assertThat(ask("group pause paused --shard 2").status()).isEqualTo(64);
+        assertThat(ask("group pause missing").status()).isEqualTo(1);
+        assertThat(ask("group pause paused -o json").out()).contains("\"changed\": true");
+        assertThat(first.cancel(true)).isTrue();
+
+        assertThat(awaitShown("paused", "2 paused\n.*no replica")).contains("synodctl group resume paused");
+        assertThat(ask("group show paused").status()).isEqualTo(1);
+        assertThat(ask("group list paused").out()).containsPattern("paused +0 +2 +- +2 paused");
+
+        Future<Run> second = replica("paused --shards 2", WORKS);
+        awaitShown("paused", "REPLICA");
+        assertThat(ask("group resume paused --shard 1").out()).contains("resumed shard 1 ");
+        assertThat(awaitNotes("paused", 3).getLast().shard).isEqualTo(1);
+        assertThat(ask("group resume paused --shard 1").out()).contains("was not paused");
+        assertThat(second.cancel(true)).isTrue();
     }
 
     @Test

@@ -74,8 +74,7 @@ final class GroupViewsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "CRASHING | shards: 2 crashes: 3 crash_backoff {seconds: 10} | '' | 3 rep.*web-0.*up to 10s.*logs",
-        "CRASHING | shards: 2 | '' | several replicas .* current owner is web-0",
+        "CRASHING | shards: 2 | '' | several replicas .* on web-0.*logs",
         "FAILING | shards: 2 failed_shards: 2 | failed_shards: 2 | failed on web-0 .* check the shard.s data",
         "UNCLAIMED | obstacle: 'it hangs' | '' | web-0: it hangs.* read the log",
         "STARTING | state: REPLICA_STATE_STARTING | '' | web-0 just joined.* keep restarting",
@@ -95,6 +94,74 @@ final class GroupViewsTest {
         assertThat(GroupViews.text(group, false)).containsPattern("state +1 recovered\n")
                 .containsPattern("recovered +2 +the work runs again on web-0").doesNotContain("next step");
         assertThat(GroupViews.tree(group, false).fields().toString()).contains("state=failing");
+    }
+
+    @Test
+    void thePlanTellsWhatHasHappenedToEachShardAndWhatHappensNext() throws TextFormat.ParseException {
+        Group group = TextFormat.parse("""
+                name: "orders" shards: 9 has_plan: true
+                replicas {identity: "web-0" state: REPLICA_STATE_SETTLED shard_count: 9 shards: 3
+                    failed_shards: 1 error: "shard 1: no paper" next_trial_time {seconds: 120}}
+                replicas {identity: "web-1" state: REPLICA_STATE_NEW shard_count: 9 shards: 7
+                    is_probed: true probe_shards: [7, 8]}
+                exceptions {state: SHARD_STATE_CRASHING shards: 0}
+                exceptions {state: SHARD_STATE_FAILING shards: [1, 2, 3]}
+                exceptions {state: SHARD_STATE_STARTING shards: 4}
+                exceptions {state: SHARD_STATE_PAUSED shards: 5}
+                exceptions {state: SHARD_STATE_WAITING shards: 6}
+                shard_details {state: SHARD_STATE_CRASHING shards: 0 crashes: 3 failed_at: "web-2"
+                    target: "web-0" next_attempt_time {seconds: 60}}
+                shard_details {state: SHARD_STATE_FAILING shards: 1 failures: 4 failed_at: "web-0"
+                    error: "no paper" target: "web-1" is_trial: true next_attempt_time {seconds: 8}}
+                shard_details {state: SHARD_STATE_FAILING shards: 2 failures: 1 failed_at: "web-2"
+                    error: "no ink"}
+                shard_details {state: SHARD_STATE_FAILING shards: 3 failures: 1 failed_at: "web-0"
+                    is_recovered: true target: "web-0"}
+                shard_details {state: SHARD_STATE_STARTING shards: 4 target: "web-2"
+                    reserved_until_time {seconds: 30}}
+                shard_details {state: SHARD_STATE_WAITING shards: 6 target: "web-0"
+                    next_attempt_time {seconds: 2}}
+                shard_details {state: SHARD_STATE_RUNNING shards: 7 target: "web-1" is_trial: true}
+                """, Group.class);
+
+        assertThat(GroupViews.text(group, false)).containsIgnoringWhitespaces("""
+                crashing  0 3 replicas in a row have crashed soon after they started the work, last on web-2;
+                            next attempt at 1970-01-01T00:01:00Z on web-0
+                failing   1 the work has failed 4 times in a row, last on web-0 (no paper);
+                            next attempt at 1970-01-01T00:00:08Z on web-1, as a trial
+                failing   2 the work has failed once, last on web-2 (no ink);
+                            next attempt when a replica can take it
+                recovered 3 the work has failed once, last on web-0; it works again on web-0
+                starting  4 reserved until 1970-01-01T00:00:30Z for web-2, which has left or is not ready
+                            (return_within)
+                paused    5 nobody runs it until group resume
+                waiting   6 the work has returned without an error; next attempt at 1970-01-01T00:00:02Z
+                            on web-0
+                running   7 assigned to web-1, as a trial
+                """, "web-0: its next trial is at 1970-01-01T00:02:00Z", """
+                web-1: its pod passes /healthz/work when the work of shards 7-8 has succeeded here;
+                not running here now: 8""");
+        assertThat(GroupViews.problems(group)).hasSize(3).anyMatch(line -> line.contains("(no paper)"));
+        assertThat(GroupViews.tree(group, false).fields().toString())
+                .contains("nextAttempt=1970-01-01T00:00:08Z", "recoveredShards=[3]");
+    }
+
+    @Test
+    void replicasWithOneAddressAreReported() throws TextFormat.ParseException {
+        Group group = TextFormat.parse("replicas {identity: 'web' has_twin: true}".repeat(2), Group.class);
+
+        assertThat(GroupViews.text(group, false))
+                .containsPattern("state +2 replicas have the same identity and value\n");
+        assertThat(GroupViews.problems(group)).singleElement().asString().contains("web: ", "own address");
+    }
+
+    @Test
+    void aGroupWithoutReplicasNeedsAttentionUnlessItIsPaused() throws TextFormat.ParseException {
+        String text = "shards: 1 has_plan: true exceptions {state: SHARD_STATE_%s shards: 0}";
+
+        assertThat(GroupViews.problems(TextFormat.parse(text.formatted("UNCLAIMED"), Group.class)))
+                .singleElement().asString().contains("all replicas have died");
+        assertThat(GroupViews.problems(TextFormat.parse(text.formatted("PAUSED"), Group.class))).isEmpty();
     }
 
     @Test

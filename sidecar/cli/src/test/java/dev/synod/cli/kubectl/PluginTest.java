@@ -306,6 +306,22 @@ final class PluginTest {
     }
 
     @Test
+    void aGroupIsSteeredInAPodAndShowsTheCommandsOfThePlugin() throws IOException {
+        printing("get-pods", "{}");
+        write("exec-orders-2", """
+                echo '  synodctl group pause a --shard 17 -n own'; echo '  synodctl group retry a -n own'""");
+
+        assertThat(run("group", "show", "a", "-n", "shop").out()).matches("""
+                  kubectl synod group pause a --shard 17 .*-n shop.*
+                  kubectl synod group retry a (?!--shard).*-n shop.*
+                """);
+        assertThat(run("group", "pause", "a", "--shard", "17").status()).isZero();
+        assertThat(run("group", "stop", "a").status()).isEqualTo(64);
+
+        assertThat(calls("synodctl group pause")).singleElement().asString().endsWith(" --shard=17 -- a");
+    }
+
+    @Test
     void aReportHidesTheHeadersOfJobs() {
         assertThat(Redaction.text("a header=\"A: it's 17\" header='B: 18' port=80 header=C:19"))
                 .contains("A:", "B:", "port=80").doesNotContain("17", "18", "19");

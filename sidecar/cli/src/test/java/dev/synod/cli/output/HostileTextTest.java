@@ -52,7 +52,8 @@ final class HostileTextTest {
             "session close 1", "status", "members", "upgrade",
             "upgrade --finish", "wait --for leader", "backup -f -", "job list", "job show a",
             "job delete a", "job trigger a", "job pause a", "job resume a", "job stop a",
-            "job prune --idle 1h", "group list", "group show a");
+            "job prune --idle 1h", "group list", "group show a", "group pause a", "group resume a",
+            "group retry a");
 
     /** Commands that need a session, which this server does not support: they print its error. */
     private static final List<String> HOLDING =
