@@ -37,7 +37,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,10 +157,12 @@ final class WatchConnection extends StreamConnection {
             return new Line(Json.of(message), List.of(), "\n");
         }
         Group group = message.getGroup();
-        String exceptions = group.getExceptionsList().stream().map(Json::of).collect(Collectors.joining(","));
-        return new Line("{\"revision\":\"%s\",\"group\":{\"name\":\"%s\",\"shards\":%s,\"replicas\":["
-                .formatted(message.getRevision(), group.getName(), group.getShards()),
-                group.getReplicasList(), "],\"exceptions\":[%s]}}\n".formatted(exceptions));
+        String rest = Json.of(group.toBuilder().clearReplicas().build());
+        String replicas = "\"replicas\":[";
+        int cut = rest.indexOf(replicas) + replicas.length();
+        return new Line(
+                "{\"revision\":\"%s\",\"group\":%s".formatted(message.getRevision(), rest.substring(0, cut)),
+                group.getReplicasList(), rest.substring(cut) + "}\n");
     }
 
     private KeyRange range() {
