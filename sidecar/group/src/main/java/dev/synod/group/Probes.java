@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *   keeps an old pod until each shard has worked in the new version.
  *   <li>Otherwise it gets an even share from those that have the most.
  *   <li>A shard that is paused or stuck, or also fails in the other pods, is excused.
- *   If no pod is ready, any shard will do.
+ *   If no pod is ready, any shard will do, unless one has already failed in its probe.
  * </ol>
  */
 final class Probes {
@@ -36,21 +36,34 @@ final class Probes {
     }
 
     void choose() {
-        round.plan.replicas.forEach(row -> row.probed = null);
+        round.plan.replicas.stream().filter(row -> !isProbed(row)).forEach(row -> row.probed = null);
         if (round.takers.stream().mapToInt(row -> row.version).distinct().count() == 1) {
             round.takers.forEach(row -> row.replaces = 0);
         }
         List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
                 .toList();
-        List<ReplicaRow> pods =
-                round.takers.stream().filter(row -> row.awaitsProbe() && !row.is(ReplicaState.STARTING)).toList();
+        List<ReplicaRow> pods = round.takers.stream().filter(Probes::isProbed).toList();
         // A replica of release 0.10.0 gives only one shard for a trial.
         if (ready.isEmpty() || !ready.stream().allMatch(ReplicaRow::followsPlan)) {
-            pods.forEach(pod -> pod.probed = new BitSet());
+            pods.forEach(pod -> pod.probed = stillFailing(pod));
             return;
         }
         pods.forEach(pod -> chooseShare(pod, oldFor(pod, ready)));
         pods.forEach(pod -> pod.probed = probedAt(pod, oldFor(pod, ready)));
+    }
+
+    private static boolean isProbed(ReplicaRow row) {
+        return row.awaitsProbe() && !row.is(ReplicaState.STARTING);
+    }
+
+    /** A version that is known to break a shard must not pass while the last old pod is being replaced. */
+    private BitSet stillFailing(ReplicaRow pod) {
+        var failing = new BitSet();
+        if (pod.probed != null) {
+            pod.probed.stream().filter(shard -> pod.failed.get(shard) && !shards.get(shard).isPaused)
+                    .forEach(failing::set);
+        }
+        return failing;
     }
 
     private static List<ReplicaRow> oldFor(ReplicaRow pod, List<ReplicaRow> ready) {

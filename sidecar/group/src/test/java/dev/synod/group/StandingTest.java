@@ -297,6 +297,26 @@ final class StandingTest {
     }
 
     @Test
+    void aVersionThatHasBrokenAShardDoesNotPassWhileTheOnlyOldPodIsReplaced() {
+        fleet.version = "old";
+        Pod old = fleet.settled(1, 4).getFirst();
+        fleet.version = "new";
+        Pod pod = unready("new", 4);
+        pod.failing.set(2);
+        probe(pod, 60);
+
+        old.claim.leave();
+        assertThat(probe(pod, 60)).isNotEmpty();
+
+        fleet.version = "old";
+        Pod replacement = unready("replacement", 4);
+        assertThat(probe(replacement, 120)).isEmpty();
+        replacement.standing.observe(false, true);
+        assertThat(probe(pod, 600)).isNotEmpty();
+        fleet.awaitRunning(4);
+    }
+
+    @Test
     void aNewPodOfTheOlderOfTwoWorkloadsTriesOnlyItsShare() {
         fleet.version = "stable";
         Pod evicted = fleet.settled(3, 24).getFirst();
