@@ -1,5 +1,7 @@
 package dev.synod.operator.act;
 
+import static dev.synod.spec.inject.AgentPod.BOUND_TO;
+
 import dev.synod.crd.CoordinationBinding;
 import dev.synod.crd.Labels;
 import dev.synod.operator.api.Key;
@@ -61,15 +63,28 @@ public final class BindingKeeper {
     }
 
     /**
+     * Whether a pod that has not ended was admitted for another cluster or Synod namespace. One that has not
+     * started counts too: it would get the new settings, and its annotation would then be wrong.
+     */
+    public boolean hasPodsElsewhere(CoordinationBinding binding, String synodNamespace) {
+        String target = BindingObjects.target(binding, synodNamespace);
+        return hasPods(binding,
+                pod -> !target.equals(pod.getMetadata().getAnnotations().getOrDefault(BOUND_TO, target)));
+    }
+
+    /**
      * Whether a pod runs with the settings of an earlier binding with this name. A restored pod is older than
      * its binding too, but has not started without its settings.
+     *
+     * @param onlyUnknown whether only pods without {@link AgentPod#BOUND_TO} count
      */
-    public boolean hasEarlierPods(CoordinationBinding binding) {
+    public boolean hasEarlierPods(CoordinationBinding binding, boolean onlyUnknown) {
         String created = binding.getMetadata().getCreationTimestamp();
         return hasPods(binding, pod -> {
             String since = pod.getMetadata().getCreationTimestamp();
             return created != null && since != null && !Instant.parse(since).isAfter(Instant.parse(created))
-                    && hasStarted(pod.getStatus());
+                    && hasStarted(pod.getStatus())
+                    && !(onlyUnknown && pod.getMetadata().getAnnotations().containsKey(BOUND_TO));
         });
     }
 

@@ -7,6 +7,7 @@ import dev.synod.crd.Sidecar;
 import dev.synod.operator.api.Key;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.UnreadableObjects;
+import dev.synod.operator.model.BindingObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.sources.AgentImage;
 import dev.synod.operator.sources.ClusterOffer;
@@ -173,7 +174,8 @@ public final class AgentLookup {
             arguments.add("--log-format=" + asked.logFormat());
         }
         CoordinationBindingStatus.Ports ports = granted.ports();
-        return new Agent(new Agent.Binding(name), granted.image(),
+        String target = BindingObjects.target(binding, granted.synodNamespace());
+        return new Agent(new Agent.Binding(name, target), granted.image(),
                 new Agent.Ports(ports.api(), ports.http(), ports.probes(),
                         Objects.requireNonNullElse(ports.zookeeper(), 0)),
                 "", new Agent.Resources(asked.resources().requests(), asked.resources().limits()), arguments)

@@ -48,6 +48,12 @@ public final class BindingObjects {
         return Flagger.exempt(new ConfigMapBuilder().withMetadata(meta(binding)).withData(data).build());
     }
 
+    /** Where the pods of a binding hold their locks, as {@code NAMESPACE/CLUSTER/SYNOD-NAMESPACE}. */
+    public static String target(CoordinationBinding binding, String synodNamespace) {
+        var cluster = binding.getSpec().cluster();
+        return cluster.namespace() + "/" + cluster.name() + "/" + synodNamespace;
+    }
+
     /** The Synod namespace in stored settings; null if they have none. */
     public static @Nullable String synodNamespace(ConfigMap settings) {
         return settings.getData() == null ? null : settings.getData().get(NAMESPACE);

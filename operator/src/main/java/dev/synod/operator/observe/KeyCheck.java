@@ -39,7 +39,7 @@ public final class KeyCheck {
         WRITTEN_LABEL("labels", "agent-of candidate leader cluster set recovery owner-uid own-node teams-of"),
         WRITTEN_ANNOTATION("annotations", """
                 injected not-ready pod-hash pod-metadata app-images replaced-containers allowed-agents \
-                token-version""");
+                token-version bound-to""");
 
         private final String field;
         private final String names;

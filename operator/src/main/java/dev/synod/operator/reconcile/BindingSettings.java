@@ -58,15 +58,21 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
 
     /** A restarted agent must send requests that name no Synod namespace where the running ones send them. */
     private boolean mustKeepDefault(String wanted, ConfigMap settings) {
-        return isSeparate() && !wanted.equals(DEFAULT) && cluster.grants(entry, DEFAULT)
-                && keeper.lacksDefaultNamespace(binding, settings) && keeper.hasPods(binding);
+        return mayAlsoUseDefault(wanted) && keeper.lacksDefaultNamespace(binding, settings)
+                && keeper.hasPods(binding);
     }
 
-    /** Whether the pods of a deleted binding may still work in another Synod namespace. */
+    private boolean mayAlsoUseDefault(String wanted) {
+        return isSeparate() && !wanted.equals(DEFAULT) && cluster.grants(entry, DEFAULT);
+    }
+
+    /** Whether the pods of a deleted binding may still work in another Synod namespace or cluster. */
     private boolean mayRunElsewhere(String wanted) {
         boolean hasOnlyThis =
                 wanted.equals(own) && cluster.grantedTo(entry).stream().allMatch(wanted::equals);
-        return !hasOnlyThis && keeper.hasEarlierPods(binding);
+        // The annotation of a pod does not say where its agent sends requests that name no Synod namespace.
+        return keeper.hasPodsElsewhere(binding, wanted)
+                || (!hasOnlyThis && keeper.hasEarlierPods(binding, !mayAlsoUseDefault(wanted)));
     }
 
     private @Nullable Refusal ofChange(String wanted, ConfigMap settings) {
@@ -92,9 +98,9 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         return served == null && !keeper.hasPods(binding)
                 ? null
                 : new Refusal(CHANGED, """
-                        this binding gets the Synod namespace %s, but its pods may use another one. Old and \
-                        new pods would hold the same locks in two places, so it applies when no pod with the \
-                        label %s=%s runs: stop these pods"""
+                        this binding gets the Synod namespace %s, but its pods may use another one, or \
+                        another cluster. Old and new pods would hold the same locks in two places, so it \
+                        applies when no pod with the label %s=%s runs: stop these pods"""
                         .formatted(wanted, AgentPod.AGENT_OF, binding.getMetadata().getName()), true);
     }
 }

@@ -265,7 +265,8 @@ final class WebhookOnApiServerTest {
     @Test
     void aBindingProvidesTheImageTheSettingsAndTheCertificate() {
         assertThat(tried(pod("team")).out()).contains("\"image\": \"shared:1\"", "--log-level=debug",
-                "\"secretName\": \"team-binding\"", "\"synod.dev/agent-of\": \"team\"");
+                "\"secretName\": \"team-binding\"", "\"synod.dev/agent-of\": \"team\"",
+                "\"synod.dev/bound-to\": \"platform/orders/team\"");
     }
 
     @ParameterizedTest

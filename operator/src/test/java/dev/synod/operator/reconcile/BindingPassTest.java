@@ -144,9 +144,13 @@ final class BindingPassTest {
     }
 
     private void hasPod(String phase) {
+        hasPod(phase, Map.of());
+    }
+
+    private void hasPod(String phase, Map<String, String> annotations) {
         api.has("/api/v1/namespaces/billing/pods/app", new PodBuilder().withNewMetadata().withName("app")
                 .withNamespace("billing").addToLabels("synod.dev/agent-of", "locks")
-                .withCreationTimestamp(now.toString()).endMetadata()
+                .withAnnotations(annotations).withCreationTimestamp(now.toString()).endMetadata()
                 .withNewStatus().withPhase(phase).endStatus().build());
     }
 
@@ -236,6 +240,35 @@ final class BindingPassTest {
         assertThat(reasonAfterPass(cluster)).isEqualTo(reason);
         hasPod("Succeeded");
         assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            Running, shop/orders/bills,  x,       60,  Ready
+            Running, shop/orders/x,      x,       60,  NamespaceChanged
+            Running, shop/orders/x,      x,       -60, NamespaceChanged
+            Pending, shop/orders/x,      x,       60,  NamespaceChanged
+            Running, shop/orders/x,      bills,   60,  NamespaceChanged
+            Running, shop/other/bills,   bills,   60,  NamespaceChanged
+            Running, other/orders/bills, x,       60,  NamespaceChanged
+            Running, shop/orders/bills,  default, 60,  NamespaceChanged
+            Failed,  shop/orders/x,      x,       60,  Ready
+            """)
+    void aRecreatedBindingServesPodsThatAreKnownToUseItsNames(String phase, String boundTo, String rule,
+            int age, String reason) {
+        hasPod(phase, Map.of("synod.dev/bound-to", boundTo));
+        binding.getMetadata().setCreationTimestamp(now.plusSeconds(age).toString());
+
+        assertThat(reasonAfterPass(withRuleFor(rule))).isEqualTo(reason);
+        assertThat(api.stored().containsKey(SETTINGS_OF_BINDING)).isEqualTo(reason.equals("Ready"));
+    }
+
+    @Test
+    void theAnnotationOfAPodGivesNoSynodNamespace() {
+        hasPod("Running", Map.of("synod.dev/bound-to", "shop/orders/x"));
+        asksFor("x");
+
+        assertThat(reasonAfterPass(kept(SEPARATE))).isEqualTo("NamespaceNotAllowed");
     }
 
     @Test

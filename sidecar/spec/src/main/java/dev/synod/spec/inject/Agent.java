@@ -99,9 +99,15 @@ public record Agent(Source source, String image, Ports ports, String synodNamesp
      * A binding. Its ConfigMap also contains the name and the address of the cluster.
      *
      * @param name its name
+     * @param target the value for {@link AgentPod#BOUND_TO}; empty if it is unknown
      */
-    public record Binding(String name) implements Source {
+    public record Binding(String name, String target) implements Source {
         static final String SUFFIX = "-binding";
+
+        /** A binding whose cluster and Synod namespace are unknown. */
+        public Binding(String name) {
+            this(name, "");
+        }
 
         @Override
         public String secret() {

@@ -23,6 +23,11 @@ public final class AgentPod {
 
     /** An annotation from the webhook: a digest of the agent as it was written. */
     public static final String INJECTED = "synod.dev/injected";
+    /**
+     * An annotation from the webhook: the cluster and the Synod namespace of the pod's binding. A team can
+     * write it, so it must not give any rights.
+     */
+    public static final String BOUND_TO = "synod.dev/bound-to";
     static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String STARTUP_URL = "SYNOD_STARTUP_URL";
     private static final String FINISH_SECONDS = "SYNOD_FINISH_SECONDS";
@@ -94,6 +99,12 @@ public final class AgentPod {
         if (!lacksNamespace) { // otherwise the next call would move containers to another Synod namespace
             Fields.createdObject(Fields.createdObject(pod, "metadata"), "annotations").put(INJECTED, digest);
         }
+        if (agent.source() instanceof Agent.Binding binding && !binding.target().isEmpty()) {
+            Fields.createdObject(Fields.createdObject(pod, "metadata"), "annotations")
+                    .put(BOUND_TO, binding.target());
+        } else {
+            Fields.object(pod, "metadata", "annotations").remove(BOUND_TO);
+        }
         return warning;
     }
 
@@ -109,6 +120,8 @@ public final class AgentPod {
             return false;
         }
         check(Fields.object(pod, "spec"));
+        // The pod will start with the settings of a binding that is not known yet.
+        Fields.object(pod, "metadata", "annotations").remove(BOUND_TO);
         AgentContainer.writeNamespace(Fields.object(
                 Fields.named(Fields.list(pod.get("spec"), "initContainers"), AgentContainer.NAME)));
         if (label(LeaderInjection.CANDIDATE).isPresent()) {

@@ -78,6 +78,27 @@ final class AgentPodTest {
                 "mirror/sidecar:1");
     }
 
+    private static Agent boundTo(String target) {
+        return new Agent(new Agent.Binding("shared", target), "sidecar:1", Agent.Ports.DEFAULT, "",
+                Agent.Resources.NONE, List.of());
+    }
+
+    @Test
+    void aPodNamesOnlyTheCurrentTargetOfItsBinding() throws InjectionException {
+        admit(boundTo("shop/orders/a"));
+        admit(boundTo("shop/orders/b"));
+        assertThat(Fields.object(metadata, "annotations")).containsEntry(AgentPod.BOUND_TO, "shop/orders/b");
+        admit(AGENT);
+        assertThat(Fields.object(metadata, "annotations")).doesNotContainKey(AgentPod.BOUND_TO);
+    }
+
+    @Test
+    void aPodThatIsRestoredBeforeItsBindingNamesNoTarget() throws InjectionException {
+        admit(boundTo("shop/orders/a"));
+        assertThat(AgentPod.in(pod).orElseThrow().keepAgentOf("shared")).isTrue();
+        assertThat(Fields.object(metadata, "annotations")).doesNotContainKey(AgentPod.BOUND_TO);
+    }
+
     @Test
     void aCopyOfAPodGetsTheCurrentAgent() throws InjectionException {
         admit(AGENT);
