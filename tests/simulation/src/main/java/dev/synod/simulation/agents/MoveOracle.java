@@ -3,6 +3,9 @@ package dev.synod.simulation.agents;
 import dev.synod.claim.Standing;
 import dev.synod.group.BlockEnd;
 import dev.synod.group.GroupOwner.Signal;
+import dev.synod.group.GroupReader;
+import dev.synod.group.GroupStatus;
+import dev.synod.group.ShardState;
 import dev.synod.simulation.check.Violation;
 import dev.synod.state.Claimant;
 import dev.synod.state.GroupNames;
@@ -154,7 +157,7 @@ final class MoveOracle {
         boolean mayHaveLeft = leftMillis != null && pods.nowMillis() - leftMillis <= AT_ONCE_MILLIS
                 && staying.stream().anyMatch(pod -> pod.hangs)
                 || ends.stream().anyMatch(end -> end.hasFailed && end.block.shard == block.shard);
-        if (signal == Signal.BALANCE && queue.isEmpty() && !mayHaveLeft) {
+        if (signal == Signal.BALANCE && queue.isEmpty() && !mayHaveLeft && !isInCrashBackoff(block)) {
             throw new Violation("group-gap", block + " is signalled for the balance, but nobody waits");
         }
         boolean isAnyOnTrial =
@@ -166,6 +169,13 @@ final class MoveOracle {
         if (signal == Signal.OTHER_COUNT && isMostWanted(block.shardCount())) {
             throw new Violation("group-vote", block + " is signalled, but no other number has more pods");
         }
+    }
+
+    /** A waiter gets the lock of a dead owner before the plan can start a backoff, which then stops it. */
+    private boolean isInCrashBackoff(Block block) {
+        GroupStatus status = GroupReader.read(promises.state(), GroupClient.GROUP).status();
+        return status.shardCount() == block.shardCount() && status.state(block.shard) == ShardState.CRASHING
+                && status.of(block.shard).dueMillis() != 0;
     }
 
     void ended(Block block, BlockEnd end) {
