@@ -34,7 +34,7 @@ public final class GroupControl {
 
     private GroupControl() {}
 
-    /** @param shard null for all shards */
+    /** Prepares the action for one shard, or with null for all. */
     public static Result apply(StoredGroup group, Action action, @Nullable Integer shard) {
         Plan plan = group.plan(Long.MAX_VALUE);
         if (plan == null) {

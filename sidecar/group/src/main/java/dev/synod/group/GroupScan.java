@@ -34,7 +34,8 @@ public final class GroupScan {
         int start = prefix.indexOf('/') + 1;
         if (start > 0) {
             return List.of(
-                    KeyRange.prefix(prefix.substring(0, start) + GroupNames.PREFIX + prefix.substring(start)));
+                    KeyRange.prefix(
+                            prefix.substring(0, start) + GroupNames.PREFIX + prefix.substring(start)));
         }
         return state.namespaceNames().stream().filter(name -> name.startsWith(prefix))
                 .map(name -> name + '/' + GroupNames.PREFIX).sorted().map(KeyRange::prefix).toList();

@@ -27,7 +27,7 @@ final class Outlook {
     final BitSet paused;
     /** The shards that are not assigned to it, and whose next owner is queued, or that have none. */
     final BitSet readyToMove = new BitSet();
-    /** The shards that must work here before its pod passes the probe; null until the plan has chosen them. */
+    /** The shards that must work here for the probe of its pod; null until the plan has chosen them. */
     final @Nullable BitSet probed;
 
     Outlook(GroupView view, String id, int shardCount) {

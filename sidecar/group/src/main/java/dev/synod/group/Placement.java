@@ -151,7 +151,7 @@ final class Placement {
         }
     }
 
-    /** A shard on trial also takes room at its home. If another shard lacks that room, it stays where it is. */
+    /** A shard on trial also takes room at its home. If another one lacks that room, the host keeps it. */
     private void endLoans() {
         long lacking = shards.stream().filter(shard -> shard.target() == null && !shard.isPaused).count();
         if (shares.stream().anyMatch(Share::hasRoom)) {
@@ -223,7 +223,7 @@ final class Placement {
                 .thenComparing(shard -> to.failed.get(shard.number))
                 .thenComparing(shard -> shard.runsAt(donor.replica))
                 .thenComparingInt(shard -> -shard.number));
-        for (; donor.change < 0 && receiver.change > 0 && !from.isEmpty(); receiver.change--) {
+        while (donor.change < 0 && receiver.change > 0 && !from.isEmpty()) {
             boolean movesHealthy = lead >= 2;
             ShardRow next = from.stream().filter(shard -> shard.hasTrouble() != movesHealthy).findFirst()
                     .orElse(from.getFirst());
@@ -232,6 +232,7 @@ final class Placement {
             has.add(next);
             round.setHome(next, to);
             donor.change++;
+            receiver.change--;
         }
     }
 }

@@ -124,7 +124,8 @@ final class Roster {
     private void findSuccessors() {
         var newest = new TreeMap<String, ReplicaRow>();
         for (ReplicaRow row : round.takers) {
-            newest.merge(row.identity, row, (one, other) -> one.joinRevision > other.joinRevision ? one : other);
+            newest.merge(row.identity, row,
+                    (one, other) -> one.joinRevision > other.joinRevision ? one : other);
         }
         for (ReplicaRow row : plan.replicas) {
             ReplicaRow next = row.stays() || row.identity.isEmpty() ? null : newest.get(row.identity);

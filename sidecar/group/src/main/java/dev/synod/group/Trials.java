@@ -34,7 +34,8 @@ final class Trials {
     static boolean canEndDoubt(Planning round, ShardRow shard, ReplicaRow replica) {
         return replica.failed.get(shard.number)
                 || (!replica.equals(shard.owner) || shard.sinceMillis >= replica.faultMillis)
-                        && (replica.fault != ReplicaRow.Fault.FAILS || round.evidenceAgainst(replica).isEmpty());
+                        && (replica.fault != ReplicaRow.Fault.FAILS
+                                || round.evidenceAgainst(replica).isEmpty());
     }
 
     void begin() {
@@ -115,7 +116,7 @@ final class Trials {
                         .thenComparingInt(shard -> shard.host != null || shard.home == null
                                 ? 0
                                 : shard.home.healthyHomes)
-                        // A lender that loses its readiness stops a rollout, unless it is one of the old pods.
+                        // A lender that loses its readiness stops a rollout, unless it is an old pod.
                         .thenComparingLong(shard -> shard.home == null ? 0 : -shard.home.joinRevision))
                 .ifPresent(shard -> lend(shard, replica));
     }

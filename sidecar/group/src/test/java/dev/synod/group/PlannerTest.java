@@ -286,7 +286,8 @@ final class PlannerTest {
         pods.getFirst().failAll();
         pods.getLast().die();
         fleet.pass(12);
-        byte[] plan = Objects.requireNonNull(GroupReader.read(fleet.state, Fleet.GROUP).planKey()).value().array();
+        byte[] plan =
+                Objects.requireNonNull(GroupReader.read(fleet.state, Fleet.GROUP).planKey()).value().array();
         var random = new SeededRandom(1);
 
         for (int attempt = 0; attempt < 2_000; attempt++) {
@@ -329,7 +330,8 @@ final class PlannerTest {
             var record = new ReplicaRecord(new GroupSettings(1, 0, Bytes.EMPTY, new BitSet()),
                     ReplicaState.SETTLED, new BitSet(), "", new BitSet(), Bytes.EMPTY);
             List<Replica> replicas = IntStream.range(1, 4).mapToObj(
-                    i -> new Replica(i + "-r", "pod-" + i, i, record, new BitSet(), new BitSet(), false)).toList();
+                    i -> new Replica(i + "-r", "pod-" + i, i, record, new BitSet(), new BitSet(), false))
+                    .toList();
             var round = new Planning(plan, new StoredGroup("default/" + name, 9, replicas, null), 1);
             new Roster(round, new Outcomes(round)).follow();
             new Placement(round).place();

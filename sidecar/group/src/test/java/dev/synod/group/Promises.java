@@ -175,7 +175,8 @@ final class Promises {
             least = Math.min(least, combination.maxUnavailable() == 0 ? 1 : 0);
         }
         boolean replacesPods = combination.event() != Event.SHUTDOWN
-                && (combination.event() != Event.REPLACEMENT || combination.rollout() == Rollout.STATEFUL_SET);
+                && (combination.event() != Event.REPLACEMENT
+                        || combination.rollout() == Rollout.STATEFUL_SET);
         if (combination.work().hasBadVersion() && hadEvent && story.workload.version == 1 && replacesPods
                 && !story.workload.isDeleted && story.workload.size(0) < least) {
             if (combination.rollout() == Rollout.RECREATE) {
@@ -394,7 +395,8 @@ final class Promises {
                     || staying.stream().anyMatch(replica -> replica.held().get(shard)
                             && !status.of(replica).hindrance().isEmpty()));
             case RESHARDING, WAITING, PAUSED -> false;
-            case FAILING -> !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
+            case FAILING ->
+                    !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
             case CRASHING -> row.crashes() > 0;
             case STUCK -> true;
             case STARTING -> row.reservedMillis() != 0

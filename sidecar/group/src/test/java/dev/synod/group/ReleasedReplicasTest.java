@@ -65,7 +65,8 @@ final class ReleasedReplicasTest {
                 .extracting(ReplicaFacts::standing, ReplicaFacts::obstacle)
                 .containsExactly(tuple(Standing.READY, Obstacle.NONE),
                         tuple(Standing.NOT_READY, Obstacle.NOT_ASKING),
-                        tuple(Standing.ON_TRIAL, Obstacle.NO_MEMORY), tuple(Standing.COPY, Obstacle.NO_WATCH));
+                        tuple(Standing.ON_TRIAL, Obstacle.NO_MEMORY),
+                        tuple(Standing.COPY, Obstacle.NO_WATCH));
     }
 
     @Test

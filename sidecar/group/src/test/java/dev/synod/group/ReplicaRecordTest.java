@@ -34,7 +34,8 @@ final class ReplicaRecordTest {
     void theReportFollowsTheDetailsThatTheLastReleaseReads() {
         assertThat(HexFormat.of().formatHex(FACTS.encode().array()))
                 .isEqualTo("010201030500000000000000000000000000000000000000000000000900000000"
-                        + "01000000000000000000ffffffff00" + "feffffff28000000010100000008010100000002010065");
+                        + "01000000000000000000ffffffff00"
+                        + "feffffff28000000010100000008010100000002010065");
     }
 
     @Test
@@ -63,6 +64,7 @@ final class ReplicaRecordTest {
         var facts = new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0, new BitSet(),
                 new Report(1, 1, false, all, List.of()));
 
-        assertThat(new ReplicaRecord(settings, ReplicaState.NEW, all, "", all, facts.encode()).fits()).isTrue();
+        assertThat(new ReplicaRecord(settings, ReplicaState.NEW, all, "", all, facts.encode()).fits())
+                .isTrue();
     }
 }
