@@ -39,6 +39,7 @@ final class Trials {
     }
 
     void begin() {
+        round.takers.stream().filter(row -> round.hasPassed(row.dueMillis)).forEach(row -> row.dueMillis = 0);
         List<ReplicaRow> hosts = round.takers.stream()
                 .filter(row -> row.followsPlan() && !row.is(ReplicaState.STARTING) && row.capacity() > 0)
                 .toList();
@@ -80,8 +81,7 @@ final class Trials {
                 .toList();
         BitSet probed = replica.probed;
         if (replica.isInDoubt()) {
-            if (own.stream().noneMatch(shard -> canEndDoubt(round, shard, replica))
-                    && round.hasPassed(replica.dueMillis)) {
+            if (own.stream().noneMatch(shard -> canEndDoubt(round, shard, replica)) && replica.dueMillis == 0) {
                 List<ShardRow> evidence = round.evidenceAgainst(replica);
                 lendOne(replica, evidence.isEmpty() ? shards : evidence);
             }
