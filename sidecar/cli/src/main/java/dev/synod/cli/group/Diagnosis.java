@@ -111,7 +111,7 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
         Set<String> targets = details.stream().map(ShardDetail::getTarget).collect(toSet());
         return new Diagnosis(details.isEmpty() ? owners : those(group, it -> targets.contains(name(it))),
                 story(details, """
-                        several replicas in a row have crashed soon after they started the work, which \
+                        several processes in a row have crashed soon after they started the work, which \
                         starts again after a backoff""" + (owners.isEmpty() ? "" : " on " + names(owners))),
                 """
                         run kubectl logs --previous for the pods that have restarted; undo the rollout if \

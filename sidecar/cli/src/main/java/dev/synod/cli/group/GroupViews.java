@@ -17,7 +17,9 @@ import dev.synod.coordination.v1.ShardDetail;
 import dev.synod.coordination.v1.ShardSet;
 import dev.synod.coordination.v1.ShardState;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -38,6 +40,8 @@ public final class GroupViews {
     private static final String OF_TWIN = "another replica has the same identity and value";
     private static final String FOR_TWIN =
             "if this lasts, give each process its own address, or run one in each pod";
+    private static final String FOR_FAILED_PROBE =
+            "read the log of that pod; if it has a new version, undo the rollout with kubectl rollout undo";
 
     /** Shards that go from one replica to another. {@code from} is null if they have no owner. */
     private record Move(@Nullable GroupReplica from, GroupReplica to, List<Integer> shards) {}
@@ -75,8 +79,14 @@ public final class GroupViews {
             parts.add("%s %s a different number of shards".formatted(others,
                     others == 1 ? "replica is set to" : "replicas are set to"));
         }
-        long hindered =
-                group.getReplicasList().stream().filter(replica -> !replica.getObstacle().isEmpty()).count();
+        int failedProbes = withFailedProbe(group).size();
+        if (failedProbes > 0) {
+            parts.add("%s %s /healthz/work".formatted(failedProbes,
+                    failedProbes == 1 ? "replica fails" : "replicas fail"));
+        }
+        long hindered = group.getReplicasList().stream()
+                .filter(replica -> !replica.getObstacle().isEmpty() && failedInProbe(replica).isEmpty())
+                .count();
         if (hindered > 0) {
             parts.add("%s %s fewer shards".formatted(hindered,
                     hindered == 1 ? "replica takes" : "replicas take"));
@@ -86,6 +96,22 @@ public final class GroupViews {
             parts.add(twins + " replicas have the same identity and value");
         }
         return parts.toString();
+    }
+
+    private static List<GroupReplica> withFailedProbe(Group group) {
+        return group.getReplicasList().stream().filter(replica -> !failedInProbe(replica).isEmpty()).toList();
+    }
+
+    /** The shards that keep a pod unready. They usually run on an old pod, so their state is normal. */
+    private static List<Integer> failedInProbe(GroupReplica replica) {
+        Set<Integer> failed = new HashSet<>(replica.getFailedShardsList());
+        replica.getRecoveredShardsList().forEach(failed::remove);
+        return replica.getProbeShardsList().stream().filter(failed::contains).toList();
+    }
+
+    private static String failedProbe(GroupReplica replica) {
+        return "its pod stays unready and stops a rollout, because the work of %s fails there. Next step: %s"
+                .formatted(shards(failedInProbe(replica)), FOR_FAILED_PROBE);
     }
 
     private static List<GroupReplica> twins(Group group) {
@@ -180,12 +206,21 @@ public final class GroupViews {
         }
         if (!failing.isEmpty()) {
             lines.add("to stop the attempts of a shard:")
-                    .add(command.ofGroup("pause", failing.getFirst().toString()));
+                    .add(command.ofGroup("pause", Integer.toString(worst(group, failing))));
         }
         if (!paused.isEmpty()) {
             lines.add("to end the pause:").add(command.ofGroup("resume", only(paused)));
         }
         return group.getHasPlan() ? lines.toString() : "";
+    }
+
+    /** Healthy shards crash together with the one that is the cause, but less often. */
+    private static int worst(Group group, List<Integer> failing) {
+        Set<Integer> shards = Set.copyOf(failing);
+        return group.getShardDetailsList().stream()
+                .sorted(Comparator.comparingInt(ShardDetail::getCrashes).reversed())
+                .filter(detail -> detail.getCrashes() > 0).flatMap(detail -> detail.getShardsList().stream())
+                .filter(shards::contains).findFirst().orElse(failing.getFirst());
     }
 
     private static @Nullable String only(List<Integer> shards) {
@@ -202,6 +237,7 @@ public final class GroupViews {
                         diagnosis.cause(), diagnosis.nextStep()));
             }
         }
+        withFailedProbe(group).forEach(replica -> problems.add(name(replica) + ": " + failedProbe(replica)));
         twins(group).stream().map(Diagnosis::name).distinct()
                 .forEach(twin -> problems.add("%s: %s. Next step: %s".formatted(twin, OF_TWIN, FOR_TWIN)));
         return problems;
@@ -253,6 +289,9 @@ public final class GroupViews {
         if (replica.getFailedShardsCount() > 0) {
             notes.add(shards(replica.getFailedShardsList()) + " recently failed here"
                     + (replica.getError().isEmpty() ? "" : "; the last error: " + replica.getError()));
+        }
+        if (!failedInProbe(replica).isEmpty()) {
+            notes.add(failedProbe(replica));
         }
         return notes;
     }

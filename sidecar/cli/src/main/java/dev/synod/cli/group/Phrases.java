@@ -19,8 +19,8 @@ final class Phrases {
         String where = detail.getFailedAt().isEmpty() ? "" : ", last on " + detail.getFailedAt();
         if (detail.getCrashes() > 0) {
             parts.add(detail.getCrashes() + (detail.getCrashes() == 1
-                    ? " replica has crashed soon after it started the work"
-                    : " replicas in a row have crashed soon after they started the work") + where);
+                    ? " process has crashed soon after it started the work"
+                    : " processes in a row have crashed soon after they started the work") + where);
         }
         if (detail.getFailures() > 0) {
             parts.add("the work has failed %s%s%s".formatted(

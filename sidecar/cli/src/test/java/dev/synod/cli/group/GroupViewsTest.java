@@ -3,10 +3,13 @@ package dev.synod.cli.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.TextFormat;
+import dev.synod.cli.command.RepeatCommand;
 import dev.synod.coordination.v1.Group;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 final class GroupViewsTest {
     @Test
@@ -74,7 +77,7 @@ final class GroupViewsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
-        "CRASHING | shards: 2 | '' | several replicas .* on web-0.*logs",
+        "CRASHING | shards: 2 | '' | several processes .* on web-0.*logs",
         "FAILING | shards: 2 failed_shards: 2 | failed_shards: 2 | failed on web-0 .* check the shard.s data",
         "UNCLAIMED | obstacle: 'it hangs' | '' | web-0: it hangs.* read the log",
         "STARTING | state: REPLICA_STATE_STARTING | '' | web-0 just joined.* keep restarting",
@@ -125,8 +128,8 @@ final class GroupViewsTest {
                 """, Group.class);
 
         assertThat(GroupViews.text(group, false)).containsIgnoringWhitespaces("""
-                crashing  0 3 replicas in a row have crashed soon after they started the work, last on web-2;
-                            next attempt at 1970-01-01T00:01:00Z on web-0
+                crashing  0 3 processes in a row have crashed soon after they started the work, last on
+                            web-2; next attempt at 1970-01-01T00:01:00Z on web-0
                 failing   1 the work has failed 4 times in a row, last on web-0 (no paper);
                             next attempt at 1970-01-01T00:00:08Z on web-1, as a trial
                 failing   2 the work has failed once, last on web-2 (no ink);
@@ -144,6 +147,50 @@ final class GroupViewsTest {
         assertThat(GroupViews.problems(group)).hasSize(3).anyMatch(line -> line.contains("(no paper)"));
         assertThat(GroupViews.tree(group, false).fields().toString())
                 .contains("nextAttempt=1970-01-01T00:00:08Z", "recoveredShards=[3]");
+    }
+
+    @Test
+    void theShardWithTheMostCrashesIsSuggestedForAPause() throws TextFormat.ParseException {
+        Group group = TextFormat.parse("""
+                shards: 4 has_plan: true
+                exceptions {state: SHARD_STATE_CRASHING shards: [0, 1, 2]}
+                exceptions {state: SHARD_STATE_PAUSED shards: 3}
+                shard_details {state: SHARD_STATE_CRASHING shards: [0, 1] crashes: 2}
+                shard_details {state: SHARD_STATE_CRASHING shards: 2 crashes: 7}
+                shard_details {state: SHARD_STATE_PAUSED shards: 3 crashes: 9}
+                """, Group.class);
+        CommandSpec given = new CommandLine(CommandSpec.create()).parseArgs().commandSpec();
+
+        assertThat(GroupViews.commands(group, new RepeatCommand("synodctl", "orders", given)))
+                .contains("synodctl group pause orders --shard 2\n");
+    }
+
+    private static Group groupWithProbe(String shards) throws TextFormat.ParseException {
+        return TextFormat.parse("""
+                shards: 4 has_plan: true
+                replicas {identity: "old" shard_count: 4 shards: [0, 1, 2]}
+                replicas {identity: "new" shard_count: 4 shards: 3 obstacle: "work has failed there"
+                    is_probed: true probe_shards: [2, 3] %s}
+                """.formatted(shards), Group.class);
+    }
+
+    @Test
+    void aShardThatFailsInAProbeIsReportedAsTheCauseOfAStoppedRollout() throws TextFormat.ParseException {
+        Group group = groupWithProbe("failed_shards: 2");
+        String advice = "new: .* stops a rollout, because the work of shard 2 fails .* kubectl rollout undo";
+
+        assertThat(GroupViews.text(group, false)).containsPattern("state +1 replica fails /healthz/work\n")
+                .containsPattern(advice);
+        assertThat(GroupViews.problems(group)).singleElement().asString().matches(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"failed_shards: 1", "failed_shards: 3 recovered_shards: 3"})
+    void aFailureThatTheProbeIgnoresStopsNoRollout(String shards) throws TextFormat.ParseException {
+        Group group = groupWithProbe(shards);
+
+        assertThat(GroupViews.text(group, false)).containsPattern("state +1 replica takes fewer shards\n");
+        assertThat(GroupViews.problems(group)).isEmpty();
     }
 
     @Test
