@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 final class Troubles {
     /** Without a leader, the reports stay as they are for this time, so that an election changes nothing. */
     static final Duration UNKNOWN_AFTER = Duration.ofMinutes(5);
-    /** A team gets at most {@link #EVENTS_MAX} events in this time. A repetition takes three requests. */
+    /**
+     * In this time, a team gets at most {@link #EVENTS_MAX} events for new troubles, and as many repetitions.
+     * A repetition takes up to three requests.
+     */
     static final Duration EVENTS_PERIOD = Duration.ofMinutes(15);
     static final int EVENTS_MAX = 5;
     /** If all teams fail at once, their events are spread over several updates. */
@@ -40,6 +43,8 @@ final class Troubles {
 
     private final Names cluster;
     private final Map<String, Sent> sent = new HashMap<>();
+    /** When each trouble that has had an event was last listed. */
+    private final Map<String, Instant> announced = new HashMap<>();
     /** Null before the first answer. */
     private volatile @Nullable Reports reports;
     private Instant surveyed;
@@ -48,7 +53,8 @@ final class Troubles {
     /** @param others the report of the teams without an entry */
     private record Reports(Map<String, TroubleReport> ofTeams, TroubleReport others) {}
 
-    private record Sent(Instant began, Set<String> events) {}
+    /** Repetitions have their own limit, so that they hide no new trouble. */
+    private record Sent(Instant began, Set<String> firsts, Set<String> repetitions) {}
 
     /**
      * What the operator knows about the users of the cluster.
@@ -155,6 +161,7 @@ final class Troubles {
     private List<Warning> warnings(Reports all, Users users, Map<String, StoredBinding> firstBindings,
             Instant now) {
         sent.values().removeIf(it -> !now.isBefore(it.began.plus(EVENTS_PERIOD)));
+        announced.values().removeIf(listed -> !now.isBefore(listed.plus(EVENTS_PERIOD)));
         List<Warning> warnings = new ArrayList<>();
         // The first trouble of each team, then the second, and so on.
         for (int turn = 0; turn < TeamTrouble.LISTED_MAX; turn++) {
@@ -170,9 +177,16 @@ final class Troubles {
     }
 
     private boolean isDue(String namespace, TeamTrouble trouble, Instant now) {
-        Set<String> events = sent.computeIfAbsent(namespace, _ -> new Sent(now, new HashSet<>())).events;
-        return events.size() < EVENTS_MAX && events
-                .add("%s %s %s".formatted(TroubleReport.eventReason(trouble), trouble.name(), trouble.pod()));
+        Sent period = sent.computeIfAbsent(namespace, _ -> new Sent(now, new HashSet<>(), new HashSet<>()));
+        String name = "%s %s %s".formatted(namespace, TroubleReport.eventReason(trouble), trouble.name());
+        String event = name + " " + trouble.pod();
+        boolean isRepeated = announced.containsKey(name);
+        Set<String> events = isRepeated ? period.repetitions : period.firsts;
+        boolean isDue = !period.firsts.contains(event) && events.size() < EVENTS_MAX && events.add(event);
+        if (isDue || isRepeated) {
+            announced.put(name, now);
+        }
+        return isDue;
     }
 
     private static Warning warning(String namespace, TeamTrouble trouble, Users users,

@@ -91,7 +91,7 @@ public record TroubleReport(Truth isHealthy, List<TeamTrouble> troubles, boolean
                 .filter(team.hasPod()).findFirst().orElse(null);
         return new TeamTrouble(kind, name, reason, pod,
                 earlier.map(TeamTrouble::since).orElse(now.truncatedTo(ChronoUnit.SECONDS).toString()),
-                nextStep(team, reported, name));
+                nextStep(team, reported, name, pod != null));
     }
 
     /** REASON_MISSING_RIGHT becomes MissingRight. */
@@ -102,7 +102,7 @@ public record TroubleReport(Truth isHealthy, List<TeamTrouble> troubles, boolean
         return word.toString();
     }
 
-    private static String nextStep(Team team, Trouble trouble, String name) {
+    private static String nextStep(Team team, Trouble trouble, String name, boolean hasPod) {
         String stored = trouble.getSynodNamespace() + "/" + trouble.getName();
         String command = "kubectl synod %s -n %s".formatted(switch (trouble.getKind()) {
             case KIND_JOB -> "job show " + name;
@@ -119,7 +119,11 @@ public record TroubleReport(Truth isHealthy, List<TeamTrouble> troubles, boolean
                     space""".formatted(trouble.getSynodNamespace());
             case REASON_STUCK -> "end the process of the work; for the details, run " + command;
             case REASON_FAILING -> "for the error, run " + command;
-            default -> "for the cause, run " + command;
+            // The command needs the agent of a pod, and the lack of pods is the most likely cause.
+            default -> hasPod
+                    ? "for the cause, run " + command
+                    : "start its pods if kubectl get pods -n %s shows none that runs; otherwise run %s"
+                            .formatted(team.namespace(), command);
         };
     }
 

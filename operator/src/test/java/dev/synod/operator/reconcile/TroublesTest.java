@@ -161,6 +161,48 @@ final class TroublesTest {
         assertThat(update(failing("billing", "report", "web-1")).warnings()).hasSize(1);
     }
 
+    private static Trouble[] failingJobs(int count) {
+        return IntStream.range(0, count).mapToObj(i -> failing("billing", "job-" + i, "web-1"))
+                .toArray(Trouble[]::new);
+    }
+
+    @Test
+    void eventsThatAreRepeatedOnTheBindingHideNoNewTrouble() {
+        assertThat(update(failingJobs(3)).warnings()).hasSize(3);
+        pods.remove(new Key("billing", "web-1"));
+        assertThat(update(failingJobs(3)).warnings()).hasSize(3);
+
+        assertThat(update(failingJobs(4)).warnings()).singleElement()
+                .matches(it -> it.note().startsWith("the job job-3 "));
+    }
+
+    @Test
+    void eventsThatAreRepeatedInTheNextPeriodHideNoNewTrouble() {
+        Instant end = now.plus(Troubles.EVENTS_PERIOD).plusSeconds(60);
+        List<Troubles.Warning> warnings = new ArrayList<>();
+        while (now.isBefore(end)) {
+            warnings.addAll(update(failingJobs(Troubles.EVENTS_MAX)).warnings());
+        }
+
+        assertThat(warnings).hasSize(2 * Troubles.EVENTS_MAX);
+        assertThat(update(failingJobs(Troubles.EVENTS_MAX + 1)).warnings()).hasSize(1);
+    }
+
+    @Test
+    void aTeamWithoutAPodIsFirstAdvisedToStartOne() {
+        Trouble overdue =
+                failing("billing", "a", "web-1").toBuilder().setReason(Trouble.Reason.REASON_OVERDUE).build();
+        update(overdue);
+        assertThat(status("billing").troubles()).extracting(TeamTrouble::nextStep)
+                .containsExactly("for the cause, run kubectl synod job show a -n billing");
+
+        pods.clear();
+        update(overdue);
+        assertThat(status("billing").troubles()).extracting(TeamTrouble::nextStep).containsExactly("""
+                start its pods if kubectl get pods -n billing shows none that runs; otherwise run kubectl \
+                synod job show a -n billing""");
+    }
+
     @Test
     void ifAllTeamsFailEachGetsAnEventBeforeOneGetsTwo() {
         List<Trouble> all = new ArrayList<>();
