@@ -55,6 +55,11 @@ public record HttpJob(String line, String name, JobSettings settings, int port, 
         List<HttpJob> jobs = new ArrayList<>();
         for (String line : lines) {
             String name = line.split("\\s", 2)[0];
+            if (name.startsWith("@") && name.contains("/")) {
+                throw new InvalidJobException("""
+                        "%.200s" is a shared name, which HTTP jobs do not support; use a name without \
+                        @NAMESPACE/, or run the job with a client or synodctl job run""".formatted(name));
+            }
             if (!name.matches("[A-Za-z0-9._/-]{1,181}")) { // its record fits into any namespace
                 throw new InvalidJobException("""
                         a line begins with "%.200s"; begin it with the name of the job: 1 to 181 \

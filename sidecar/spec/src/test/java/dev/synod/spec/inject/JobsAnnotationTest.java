@@ -192,6 +192,7 @@ final class JobsAnnotationTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                         | allowed: 1 to 16 jobs
             schedule=@daily                            | begin it with the name
+            @common/sync schedule=@daily               | shared name, which HTTP jobs do not support
             a port=80 path=/                           | schedule is missing
             a schedule=0 3 * * * port=80 path=/        | with quotes around a value
             a schedule='0 0 3 * * ?' port=80 path=/    | leave out the seconds
