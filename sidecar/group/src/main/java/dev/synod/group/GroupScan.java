@@ -67,6 +67,12 @@ public final class GroupScan {
         return null;
     }
 
+    /** Whether the state has a record or a plan for this name, with its namespace. */
+    public static boolean mayExist(StateMachine state, String group) {
+        return !state.firstValues(records(group), 1, 0).isEmpty()
+                || !state.firstValues(KeyRange.of(GroupNames.stored(group, GroupNames.PLAN)), 1, 0).isEmpty();
+    }
+
     private boolean isOnlyPlan(String group, String key) {
         return key.equals(GroupNames.stored(group, GroupNames.PLAN))
                 && state.firstValues(records(group), 1, 0).isEmpty();

@@ -152,9 +152,11 @@ public final class GroupStatus {
     public OfShard of(int number) {
         ShardRow shard = plan.shards.get(number);
         boolean isReserved = shard.home != null && shard.host == null && shard.isReserved();
+        ReplicaRow target = shard.target();
+        boolean isRecovered = shard.isRecovered && (target == null || !target.failed.get(number));
         return new OfShard(state(number), shard.failures, shard.crashes,
                 shard.failures > 0 || shard.crashes > 0 ? nameOf(shard.failedAt) : "", shard.error,
-                shard.isRecovered, nameOf(shard.target()), shard.host != null,
+                isRecovered, nameOf(target), shard.host != null,
                 shard.isWaiting && !shard.isPaused ? 1_000 * Math.ceilDiv(shard.dueMillis, 1_000) : 0,
                 isReserved && shard.home != null ? shard.home.reservedMillis : 0);
     }

@@ -86,14 +86,16 @@ final class Probes {
     private void chooseShare(ReplicaRow pod, List<ReplicaRow> old) {
         if (pod.homes > 0) {
             pod.replaces = 0;
-            pod.share.and(pod.failed);
+            pod.share.clear();
             shards.stream().filter(shard -> shard.goesTo(pod)).forEach(shard -> pod.share.set(shard.number));
         } else if (pod.share.isEmpty()) {
             List<ReplicaRow> alike = alike(pod);
             BitSet tried = triedBy(alike);
             int replaces = alike.stream().mapToInt(row -> row.replaces).max().orElse(0);
-            // Beside a canary, a new pod of the earlier version replaces none.
-            boolean isRollout = !old.isEmpty() && (replaces > 0 || firstJoin(alike) > firstJoin(old));
+            // A version that already runs beside another one, or ran before it, replaces none.
+            boolean isNew = alike.stream().noneMatch(Probes::runsWithoutTrial)
+                    && firstJoin(alike) > firstJoin(old);
+            boolean isRollout = !old.isEmpty() && (replaces > 0 || isNew);
             pod.replaces = isRollout ? Math.max(old.size(), replaces) : 0;
             List<ShardRow> healthy =
                     shards.stream().filter(shard -> !shard.hasTrouble() && !shard.isPaused).toList();
@@ -101,6 +103,10 @@ final class Probes {
             List<ShardRow> ofOld = isRollout ? shareOfOld(pod, old, untried) : List.of();
             (ofOld.isEmpty() ? evenShare(pod, healthy) : ofOld).forEach(shard -> pod.share.set(shard.number));
         }
+    }
+
+    private static boolean runsWithoutTrial(ReplicaRow row) {
+        return row.isReady() && !row.awaitsProbe() && row.share.isEmpty() && row.homes > 0;
     }
 
     private static long firstJoin(List<ReplicaRow> pods) {
@@ -116,7 +122,8 @@ final class Probes {
         Predicate<ShardRow> isUntried = shard -> !tried.get(shard.number) && !shard.isReserved()
                 && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version);
         var probed = new BitSet();
-        shards.stream().filter(shard -> pod.share.get(shard.number) || isLast && isUntried.test(shard))
+        shards.stream().filter(shard -> pod.share.get(shard.number) || pod.failed.get(shard.number)
+                || isLast && isUntried.test(shard))
                 .filter(shard -> !isExcused(shard, pod, !old.isEmpty()))
                 .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.goesTo(pod))
                         .thenComparing(shard -> !pod.share.get(shard.number)))

@@ -97,12 +97,11 @@ final class Roster {
         row.probed = null;
         row.share.clear();
         if (!row.isLeaving) {
+            int faults = row.faults;
             outcomes.died(row);
             reserve(row);
             // It is likely to die again.
-            row.reservedMillis = row.fault == ReplicaRow.Fault.CRASHES && row.isInDoubt()
-                    ? 0
-                    : row.reservedMillis;
+            row.reservedMillis = faults > 0 && row.faults > faults ? 0 : row.reservedMillis;
         }
     }
 

@@ -81,7 +81,8 @@ final class Trials {
                 .toList();
         BitSet probed = replica.probed;
         if (replica.isInDoubt()) {
-            if (own.stream().noneMatch(shard -> canEndDoubt(round, shard, replica)) && replica.dueMillis == 0) {
+            if (own.stream().noneMatch(shard -> canEndDoubt(round, shard, replica))
+                    && replica.dueMillis == 0) {
                 List<ShardRow> evidence = round.evidenceAgainst(replica);
                 lendOne(replica, evidence.isEmpty() ? shards : evidence);
             }
@@ -167,7 +168,8 @@ final class Trials {
     private void makeRoom(ReplicaRow replica) {
         BitSet probed = replica.probed;
         for (ShardRow shard : shards) {
-            if (replica.equals(shard.home) && shard.hasTrouble() && !shard.runsAt(replica)) {
+            if (replica.equals(shard.home) && (shard.hasTrouble() || shard.isPaused)
+                    && !shard.runsAt(replica)) {
                 round.setHome(shard, null);
                 return;
             }
@@ -204,7 +206,10 @@ final class Trials {
         }
         // When it has failed everywhere, every second attempt is at its home.
         boolean mayRepeat = home.equals(shard.failedAt) && shard.dueMillis <= round.nowMillis;
-        return hosts.stream().filter(row -> !row.equals(home) && row.room() > 0 && !row.hasTroubledGuest)
+        // A pod that has lost its readiness could regain it by the attempt, and then take healthy shards.
+        boolean mayBeBroken = home.worksSinceMillis == Long.MAX_VALUE;
+        return hosts.stream().filter(row -> mayBeBroken || !row.report().hasLostReadiness())
+                .filter(row -> !row.equals(home) && row.room() > 0 && !row.hasTroubledGuest)
                 .filter(row -> shard.isCrashing()
                         ? round.isPreferred(row) && round.isNewVersionFor(shard, row)
                         : (mayRepeat || !row.failed.get(shard.number)) && wasWellDuring(shard, row))

@@ -418,10 +418,11 @@ final class FailuresTest {
         List<Pod> pods = fleet.settled(4, 64);
         for (Pod pod : pods.subList(0, 3)) {
             pod.die();
-            fleet.pass(1);
+            fleet.pass(0.5);
         }
+        assertThat(IntStream.range(0, 64).map(shard -> fleet.status().of(shard).crashes()).max()).hasValue(2);
 
-        fleet.pass(5);
+        fleet.pass(7);
 
         assertThat(fleet.shares()).containsExactly(64);
     }

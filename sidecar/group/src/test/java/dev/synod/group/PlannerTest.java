@@ -267,6 +267,22 @@ final class PlannerTest {
     }
 
     @Test
+    void aPreviousShardGoesToTheNewestRecordThatNamesIt() {
+        var previous = new BitSet();
+        previous.set(0);
+        var settings = new GroupSettings(1, 0, Bytes.EMPTY, previous);
+        fleet.hasPlanner = false;
+        fleet.join("earlier", settings);
+        fleet.pass(1);
+        fleet.hasPlanner = true;
+
+        Pod newest = fleet.join("newest", settings);
+        fleet.pass(1);
+
+        assertThat(newest.blocks).containsOnlyKeys(0);
+    }
+
+    @Test
     void aBackoffEndsAlthoughTheNextLeaderHasAClockThatIsADayBehind() {
         Pod pod = fleet.settled(1, 1).getFirst();
         pod.end(0, new BlockEnd.Failed("broken"));

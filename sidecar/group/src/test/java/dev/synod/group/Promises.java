@@ -273,7 +273,8 @@ final class Promises {
             if (pod.isReady && pod.process != null
                     && absences.stream().noneMatch(absence -> absence.of.pod.name.equals(pod.name))) {
                 var shards = new TreeSet<>(pod.shards());
-                shards.removeIf(shard -> !isGood(shard) || isAskedFor(shard));
+                shards.removeIf(shard -> !isGood(shard) || isAskedFor(shard)
+                        || story.fleet.status().of(shard).isTrial());
                 present.add(new Presence(pod, pod.process, shards));
             }
         }

@@ -317,15 +317,29 @@ final class StandingTest {
     }
 
     @Test
-    void aNewPodOfTheOlderOfTwoWorkloadsTriesOnlyItsShare() {
-        fleet.version = "stable";
-        Pod evicted = fleet.settled(3, 24).getFirst();
-        fleet.version = "other";
-        IntStream.range(0, 3).forEach(i -> fleet.join("other-" + i, 24));
-        fleet.pass(30);
-        evicted.claim.leave();
+    void aPodWhoseOnlyShardIsPausedPassesTheProbeWithAnother() {
+        var settings = new GroupSettings(2, 1, Bytes.EMPTY, new BitSet());
+        List<Pod> pods = List.of(fleet.join("a", settings), fleet.join("b", settings));
+        fleet.pass(15);
+        fleet.control(GroupControl.Action.PAUSE, pods.getLast().blocks.firstKey());
+        pods.getLast().claim.leave();
         fleet.pass(5);
-        fleet.version = "stable";
+        fleet.isReady = false;
+
+        assertThat(probe(fleet.join("b", settings), 30)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"older", "younger"})
+    void aNewPodOfOneOfTwoWorkloadsTriesOnlyItsShare(String workload) {
+        fleet.version = "older";
+        Pod older = fleet.settled(3, 24).getFirst();
+        fleet.version = "younger";
+        Pod younger = IntStream.range(0, 3).mapToObj(i -> fleet.join("other-" + i, 24)).toList().getFirst();
+        fleet.pass(30);
+        (workload.equals("older") ? older : younger).claim.leave();
+        fleet.pass(5);
+        fleet.version = workload;
         Pod pod = unready("new", 24);
 
         assertThat(probe(pod, 20)).isEmpty();

@@ -9,13 +9,16 @@ import dev.synod.state.GroupNames;
 import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import dev.synod.state.StateMachine;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link Planner} at the leader: for all groups when it begins to lead, and then for each group that
- * changes or reaches a deadline. A step plans at most one group, and rests for longer than that took. Groups
- * take turns, so a large one stalls neither the others nor any call. Only the state remembers anything.
+ * changes or reaches a deadline. A step plans at most one group, and rests for longer than that took.
+ * Namespaces take turns, and so do their groups. So neither a large group nor many small ones stall
+ * another team, or any call. Only the state remembers anything.
  */
 public final class GroupPlanning extends Part {
     private static final long MILLISECOND_NANOS = 1_000_000;
@@ -33,7 +36,7 @@ public final class GroupPlanning extends Part {
     private static final class Active {
         final String name;
         long restsUntilNanos = Long.MIN_VALUE;
-        /** Null while its plan is being written. */
+        /** Null while it is due, and while its plan is being written. */
         Deadlines.@Nullable Key turn;
 
         Active(String name) {
@@ -44,6 +47,9 @@ public final class GroupPlanning extends Part {
     private final PartHost host;
     private final TreeMap<String, Active> groups = new TreeMap<>();
     private Deadlines<Active> turns = new Deadlines<>();
+    /** By namespace, the groups whose time has come. */
+    private final TreeMap<String, ArrayDeque<Active>> due = new TreeMap<>();
+    private String lastNamespace = "";
     private boolean leads;
     /** Where the search for groups continues; null when it is complete. */
     private @Nullable String position;
@@ -73,11 +79,11 @@ public final class GroupPlanning extends Part {
             return;
         }
         Active group = groups.get(name);
-        if (group == null) {
+        if (group == null && GroupScan.mayExist(host.state(), name)) {
             group = new Active(name);
             groups.put(name, group);
             schedule(group, 0);
-        } else if (group.turn != null
+        } else if (group != null && group.turn != null
                 && group.turn.atNanos() > Math.max(host.nowNanos(), group.restsUntilNanos)) {
             turns.remove(group.turn);
             schedule(group, 0);
@@ -96,6 +102,7 @@ public final class GroupPlanning extends Part {
     private void lead(boolean now) {
         leads = now;
         groups.clear();
+        due.clear();
         turns = new Deadlines<>();
         position = now ? "" : null;
     }
@@ -111,11 +118,26 @@ public final class GroupPlanning extends Part {
         if (position != null) {
             scan(new GroupScan(host.state(), "", position));
         }
-        Active group = turns.takeDue(host.nowNanos());
-        if (group != null) {
+        for (Active group = turns.takeDue(host.nowNanos()); group != null;
+                group = turns.takeDue(host.nowNanos())) {
             group.turn = null;
-            plan(group);
+            due.computeIfAbsent(group.name.substring(0, group.name.indexOf('/')), _ -> new ArrayDeque<>())
+                    .add(group);
         }
+        if (!due.isEmpty()) {
+            plan(takeNext());
+        }
+    }
+
+    private Active takeNext() {
+        Map.Entry<String, ArrayDeque<Active>> after = due.higherEntry(lastNamespace);
+        Map.Entry<String, ArrayDeque<Active>> next = after == null ? due.firstEntry() : after;
+        lastNamespace = next.getKey();
+        Active group = next.getValue().remove();
+        if (next.getValue().isEmpty()) {
+            due.remove(lastNamespace);
+        }
+        return group;
     }
 
     private void scan(GroupScan scan) {
@@ -165,6 +187,7 @@ public final class GroupPlanning extends Part {
 
     @Override
     public long nextDeadlineNanos() {
-        return position != null ? restsUntilNanos : Math.max(restsUntilNanos, turns.nextNanos());
+        boolean hasWork = position != null || !due.isEmpty();
+        return hasWork ? restsUntilNanos : Math.max(restsUntilNanos, turns.nextNanos());
     }
 }

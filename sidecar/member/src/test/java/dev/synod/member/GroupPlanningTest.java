@@ -73,6 +73,19 @@ final class GroupPlanningTest {
     }
 
     @Test
+    void theManyGroupsOfOneNamespaceDoNotDelayThatOfAnother() {
+        long many = leader.open(600_000);
+        IntStream.range(0, 40).forEach(i -> leader.reply(record("a/group-" + i, 1_024, many)));
+        long session = join("b/orders", 8);
+
+        tellTime();
+        cluster.await(() -> assigned("b/orders", session) == 8);
+
+        assertThat(IntStream.range(0, 40).filter(i -> planRevision("a/group-" + i) != 0).count())
+                .isLessThan(10);
+    }
+
+    @Test
     void aNewLeaderPlansWhatHasChangedBeforeItsTerm() {
         tellTime();
         long first = join("n/orders", 8);
