@@ -56,6 +56,13 @@ public final class BindingKeeper {
         return stored == null ? null : BindingObjects.synodNamespace(stored);
     }
 
+    /** Whether the settings exist, and name another cluster than the desired ones. */
+    public boolean hasOtherCluster(CoordinationBinding binding, ConfigMap settings) {
+        ConfigMap stored = own(binding, settings);
+        return stored != null
+                && !BindingObjects.membersHost(stored).equals(BindingObjects.membersHost(settings));
+    }
+
     /** Whether the settings exist, and let requests that name no Synod namespace reach {@code default}. */
     public boolean lacksDefaultNamespace(CoordinationBinding binding, ConfigMap settings) {
         ConfigMap stored = own(binding, settings);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * operator nor the API server.
  */
 public final class BindingObjects {
+    private static final String MEMBERS = "SYNOD_MEMBERS";
     private static final String NAMESPACE = "SYNOD_NAMESPACE";
     private static final String DEFAULT_NAMESPACE = "SYNOD_DEFAULT_NAMESPACE";
 
@@ -40,7 +41,7 @@ public final class BindingObjects {
             boolean isSeparate) {
         Map<String, String> data = new TreeMap<>(Map.of(
                 "SYNOD_CLUSTER_NAME", binding.getSpec().cluster().name(),
-                "SYNOD_MEMBERS", agent.members(),
+                MEMBERS, agent.members(),
                 NAMESPACE, agent.synodNamespace()));
         if (isSeparate) {
             data.put(DEFAULT_NAMESPACE, agent.synodNamespace());
@@ -57,6 +58,12 @@ public final class BindingObjects {
     /** The Synod namespace in stored settings; null if they have none. */
     public static @Nullable String synodNamespace(ConfigMap settings) {
         return settings.getData() == null ? null : settings.getData().get(NAMESPACE);
+    }
+
+    /** The host that identifies the cluster in these settings, without its port; empty if they have none. */
+    public static String membersHost(ConfigMap settings) {
+        String members = settings.getData() == null ? "" : settings.getData().getOrDefault(MEMBERS, "");
+        return members.replaceFirst(":\\d+$", "");
     }
 
     /** Whether these settings give a Synod namespace to requests that name none. */

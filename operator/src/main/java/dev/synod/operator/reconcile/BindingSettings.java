@@ -68,11 +68,9 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
 
     /** Whether the pods of a deleted binding may still work in another Synod namespace or cluster. */
     private boolean mayRunElsewhere(String wanted) {
-        boolean hasOnlyThis =
-                wanted.equals(own) && cluster.grantedTo(entry).stream().allMatch(wanted::equals);
         // The annotation of a pod does not say where its agent sends requests that name no Synod namespace.
         return keeper.hasPodsElsewhere(binding, wanted)
-                || (!hasOnlyThis && keeper.hasEarlierPods(binding, !mayAlsoUseDefault(wanted)));
+                || keeper.hasEarlierPods(binding, !mayAlsoUseDefault(wanted));
     }
 
     private @Nullable Refusal ofChange(String wanted, ConfigMap settings) {
@@ -82,12 +80,15 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         // Deleting the ConfigMap does not end the wait.
         boolean waits =
                 status != null && status.conditions().stream().anyMatch(it -> it.reason().equals(CHANGED));
-        if (used == null ? !waits && !mayRunElsewhere(wanted) : used.equals(wanted)) {
+        // After a deletion with --cascade=orphan, the ConfigMap is that of the previous binding.
+        boolean isSame =
+                wanted.equals(used) && (served != null || !keeper.hasOtherCluster(binding, settings));
+        if (used == null ? !waits && !mayRunElsewhere(wanted) : isSame) {
             return null;
         }
         // The cluster has lost its record of the team, or the binding is in a copy of its namespace. The team
         // can write the ConfigMap, so its value must not give any rights.
-        if (used != null && wanted.equals(own) && entry.synodNamespace() == null) {
+        if (used != null && !used.equals(wanted) && wanted.equals(own) && entry.synodNamespace() == null) {
             return new Refusal("NamespaceNotConfirmed", """
                     this binding has used the Synod namespace %s, but the cluster has chosen %s for this \
                     team: ask the owners of the cluster to set synodNamespace in its entry of \

@@ -25,6 +25,7 @@ import dev.synod.operator.queue.Task;
 import dev.synod.operator.sources.ClusterOffer;
 import dev.synod.operator.sources.Sources;
 import dev.synod.operator.sources.StoredBinding;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
@@ -230,9 +231,15 @@ final class BindingPassTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Running, x, 60, NamespaceChanged", "Running, '', 60, Ready", "Running, bills, 60, Ready",
-        "Pending, x, 60, Ready", "Running, x, -60, Ready"})
-    void aRecreatedBindingWaitsForPodsWithOtherNames(String phase, String rule, int age, String reason) {
+    @CsvSource(textBlock = """
+            Running, x,     60,  NamespaceChanged
+            Running, '',    60,  NamespaceChanged
+            Running, bills, 60,  NamespaceChanged
+            Pending, x,     60,  Ready
+            Pending, '',    60,  Ready
+            Running, x,     -60, Ready
+            """)
+    void aRecreatedBindingWaitsForPodsWithUnknownNames(String phase, String rule, int age, String reason) {
         hasPod(phase);
         binding.getMetadata().setCreationTimestamp(now.plusSeconds(age).toString());
         CoordinationCluster cluster = rule.isEmpty() ? kept(SEPARATE) : withRuleFor(rule);
@@ -245,6 +252,7 @@ final class BindingPassTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
             Running, shop/orders/bills,  x,       60,  Ready
+            Running, shop/orders/bills,  bills,   60,  Ready
             Running, shop/orders/x,      x,       60,  NamespaceChanged
             Running, shop/orders/x,      x,       -60, NamespaceChanged
             Pending, shop/orders/x,      x,       60,  NamespaceChanged
@@ -261,6 +269,33 @@ final class BindingPassTest {
 
         assertThat(reasonAfterPass(withRuleFor(rule))).isEqualTo(reason);
         assertThat(api.stored().containsKey(SETTINGS_OF_BINDING)).isEqualTo(reason.equals("Ready"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            orders-peers.shop.svc:7401,  Ready
+            orders-peers.shop.svc:9401,  Ready
+            other-peers.shop.svc:7401,   NamespaceChanged
+            orders-peers.other.svc:7401, NamespaceChanged
+            """)
+    void aBindingThatAdoptsTheSettingsOfAnotherClusterWaitsForThePods(String members, String reason) {
+        kept(SEPARATE);
+        CoordinationCluster cluster = cluster("{namespace: billing}", "0.11.0"); // has chosen bills itself
+        pass(cluster);
+        ConfigMap orphan = api.client.configMaps().inNamespace("billing").withName("locks-binding").require();
+        orphan.getMetadata().setOwnerReferences(List.of());
+        orphan.getData().put("SYNOD_MEMBERS", members);
+        api.has(SETTINGS_OF_BINDING, orphan);
+        api.has("/apis/synod.dev/v1alpha1/namespaces/billing/coordinationbindings/locks", binding);
+        hasPod("Running");
+
+        assertThat(reasonAfterPass(cluster)).isEqualTo(reason);
+        assertThat(reasonAfterPass(cluster)).as("after the adoption").isEqualTo(reason);
+        assertThat(variables()).containsEntry("SYNOD_MEMBERS",
+                reason.equals("Ready") ? "orders-peers.shop.svc:7401" : members);
+        hasPod("Succeeded");
+        assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
+        assertThat(variables()).containsEntry("SYNOD_MEMBERS", "orders-peers.shop.svc:7401");
     }
 
     @Test
