@@ -389,19 +389,33 @@ final class RevokedRightsTest {
 
     /** There are more keys than the member deletes at once. */
     @Test
-    void keysThatAWriteHasBoundAreDeletedAndTheSessionKeepsTheRest() throws Exception {
-        AttachedSession session = session(web, 3_600);
-        session.received().next();
+    void keysThatAWriteHasBoundAreDeletedAfterOneTtlAndTheSessionKeepsTheRest() throws Exception {
+        int ttlSeconds = 12;
+        AttachedSession session = session(web, ttlSeconds);
+        var holder = new StubbornHolder(session);
         var _ = LockServiceGrpc.newBlockingStub(web).acquireLock(acquire(session, "kept/a").build());
         List<String> gone = IntStream.range(0, 70).mapToObj(i -> "gone/" + i).toList();
         var commit = CommitRequest.newBuilder().setSessionId(session.id());
         Stream.concat(gone.stream(), Stream.of("kept/key")).forEach(key -> commit.addSuccessBuilder()
                 .getPutBuilder().setKey(key).setBoundSessionId(session.id()));
         assertThat(ValueServiceGrpc.newBlockingStub(web).commit(commit.build()).getSucceeded()).isTrue();
+        long allowedNanos = System.nanoTime();
 
         allow("");
 
-        until(() -> gone.stream().noneMatch(key -> get(admin, key).getFound()));
+        until(() -> {
+            holder.renew();
+            return gone.stream().noneMatch(key -> get(admin, key).getFound());
+        });
+        assertThat(Duration.ofNanos(System.nanoTime() - allowedNanos))
+                .isGreaterThanOrEqualTo(Duration.ofSeconds(ttlSeconds));
+        long guaranteedNanos = holder.guaranteedUntilNanos;
+        until(() -> {
+            holder.renew();
+            return holder.guaranteedUntilNanos - guaranteedNanos > 0;
+        });
+        assertThat(holder.wasNotified).isTrue();
+        assertThat(holder.errors).isEmpty();
         assertThat(get(admin, "kept/key").getFound()).isTrue();
         assertThat(lock("kept/a").getHoldersCount()).isOne();
     }

@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Member;
 import dev.synod.node.access.Access;
@@ -26,6 +27,7 @@ import dev.synod.state.Holding;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
+import dev.synod.state.Reply;
 import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Validity;
@@ -36,7 +38,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -51,10 +52,11 @@ import org.jspecify.annotations.Nullable;
  *       another member, only rights that were taken away here count at first; see {@link RuleLag}.
  *   <li>Its places in queues are withdrawn. For its grants and keys, the client gets a notice, which is
  *   repeated because it can overtake a grant. The client needs no right to release them.
- *   <li>Keys that are left after the notice are deleted here, because the client does not keep track of a
- *       key that a plain put or a transaction has bound. The key of a replica must outlast its shards.
- *   <li>If something is left after one TTL, the session ends like that of a disconnected client: when its
- *   guarantee has run out. Until then this member refuses to attach it, because that would renew it.
+ *   <li>Keys that are left one TTL after their notice are deleted here, because the client does not keep
+ *       track of a key that a plain put or a transaction has bound. Until then it may rely on the key. The
+ *       key of a replica must outlast its shards.
+ *   <li>If anything else is left after one TTL, the session ends like that of a disconnected client: when
+ *       its guarantee has run out. Until then this member refuses to attach it, because that would renew it.
  * </ol>
  */
 final class Revocations {
@@ -84,10 +86,13 @@ final class Revocations {
         Caller caller;
         /** Until when it waits for rights that this member may not know yet; null if it does not wait. */
         final @Nullable Long lagDeadline;
-        /** When a read first showed something that must end; null before that. */
+        /** When a read first showed something that only its client can end; null before that. */
         @Nullable Long foundNanos;
-        /** What had to end at the last look. It gets no more time when {@link RuleLag} forgets its right. */
-        Set<Holding> due = Set.of();
+        /**
+         * What had to end at the last look, and since when. It gets no more time when {@link RuleLag} forgets
+         * its right.
+         */
+        Map<Holding, Long> due = Map.of();
         boolean isDeleting;
 
         Review(Attachment attachment, @Nullable Long lagDeadline) {
@@ -205,22 +210,26 @@ final class Revocations {
         if (found.isEmpty() || review.lagDeadline == null || access.lag().hasPassed(review.lagDeadline)) {
             return new Findings(!found.isEmpty(), found);
         }
-        return new Findings(true, found.stream().filter(it -> review.due.contains(it)
+        return new Findings(true, found.stream().filter(it -> review.due.containsKey(it)
                 || checkOf(it.kind()).wasServed(caller, request(it.kind(), it.name()))).toList());
     }
 
     private void enforce(Review review, List<Holding> found) {
+        long now = System.nanoTime();
+        Map<Holding, Long> due = new HashMap<>();
+        found.forEach(it -> due.put(it, review.due.getOrDefault(it, now)));
+        review.due = due;
         if (!review.isDeleting) {
-            delete(review, found.stream().filter(it -> it.kind() == Holding.Kind.KEY
-                    && review.due.contains(it) && !KeySelection.isRecord(it.name())).toList());
+            delete(review, found.stream().filter(Revocations::isDeletedHere)
+                    .filter(it -> now - due.getOrDefault(it, now) >= review.ttlNanos).toList());
         }
-        review.due = Set.copyOf(found);
-        if (found.isEmpty()) {
+        if (found.stream().allMatch(Revocations::isDeletedHere)) {
             review.foundNanos = null;
-            return;
+        } else if (review.foundNanos == null) {
+            review.foundNanos = now;
         }
-        if (review.foundNanos == null) {
-            review.foundNanos = System.nanoTime();
+        if (found.isEmpty()) {
+            return;
         }
         Attachment attachment = attachments.find(review.session);
         SessionStream stream = attachment == null ? null : attachment.stream();
@@ -243,6 +252,10 @@ final class Revocations {
         }
     }
 
+    private static boolean isDeletedHere(Holding holding) {
+        return holding.kind() == Holding.Kind.KEY && !KeySelection.isRecord(holding.name());
+    }
+
     /** Deletes keys in batches, while they are forbidden. The next look repeats a deletion that fails. */
     private void delete(Review review, List<Holding> keys) {
         review.isDeleting = !keys.isEmpty();
@@ -252,10 +265,18 @@ final class Revocations {
         int count = Math.min(keys.size(), WITHDRAWALS_MAX);
         CompletableFuture<?>[] batch = keys.subList(0, count).stream()
                 .filter(key -> denial(review.caller, key.kind(), key.name()) != null)
-                .map(key -> coordinator.submit(key.withdrawal(review.session), TIMEOUT))
-                .toArray(CompletableFuture<?>[]::new);
+                .map(key -> deleteKey(review, key)).toArray(CompletableFuture<?>[]::new);
         Uncaught.whenDone(CompletableFuture.allOf(batch),
                 (_, error) -> delete(review, error == null ? keys.subList(count, keys.size()) : List.of()));
+    }
+
+    private CompletableFuture<Void> deleteKey(Review review, Holding key) {
+        return coordinator.submit(key.withdrawal(review.session), TIMEOUT).thenAccept(answer -> {
+            if (answer instanceof Answer.Replied(_, Reply.Committed committed) && committed.succeeded()) {
+                audit.done(review.caller.shownName(), "DeleteForbiddenKey", key.name(),
+                        Status.Code.OK.name());
+            }
+        });
     }
 
     private static StatusRuntimeException notRenewed(long session, String denial) {
