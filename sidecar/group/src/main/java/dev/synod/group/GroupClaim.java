@@ -119,7 +119,17 @@ public final class GroupClaim {
 
     /** The client is alive. The replica looks whether the standing of its pod has changed. */
     public void pinged() {
-        checkProof();
+        // The blocks of a frozen process neither fail nor work.
+        if (proof.isOpen()) {
+            shards.measureBlocks();
+        }
+        followPod();
+    }
+
+    private void followPod() {
+        if (outlook != null && reasonAgainstProof().isEmpty()) {
+            proof.check(outlook, isSilent());
+        }
         if (proof.standing() != standing || proof.probeSeconds() != probeSeconds) {
             handle(() -> {});
         }
@@ -127,18 +137,9 @@ public final class GroupClaim {
 
     /** See {@link dev.synod.claim.WorkProbe.Work#problem}. */
     public String problem() {
-        pinged();
+        followPod();
         String problem = reasonAgainstProof();
         return problem.isEmpty() ? proof.problem() : problem;
-    }
-
-    private void checkProof() {
-        if (proof.isOpen()) {
-            shards.measureBlocks();
-            if (outlook != null && reasonAgainstProof().isEmpty()) {
-                proof.check(outlook, isSilent());
-            }
-        }
     }
 
     private String reasonAgainstProof() {

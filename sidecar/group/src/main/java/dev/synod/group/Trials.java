@@ -139,8 +139,11 @@ final class Trials {
         if (shard.isPaused || shard.isStuck()) {
             return false;
         }
-        if (target == null || shard.host == null && shard.isReserved()) {
+        if (target == null) {
             return true;
+        }
+        if (shard.host == null && shard.isReserved()) {
+            return target.equals(replica) || replica.asksForTrial();
         }
         if (target.equals(replica)) {
             return false;

@@ -257,6 +257,7 @@ final class Fleet {
         /** How long its blocks continue after their signal. */
         double finishSeconds;
         boolean isBlind;
+        boolean isFrozen;
         /** Whether its session reports the loss of a lock. */
         boolean isAttached = true;
         final PodStanding standing;
@@ -293,7 +294,9 @@ final class Fleet {
 
         private void ping() {
             if (isAlive && ending == null) {
-                claim.pinged();
+                if (!isFrozen) {
+                    claim.pinged();
+                }
                 after(1_000 * MILLISECOND_NANOS, this::ping);
             }
         }

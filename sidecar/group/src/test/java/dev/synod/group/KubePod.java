@@ -33,6 +33,7 @@ final class KubePod {
     double longestWork;
     /** The shards whose work has ever failed in it. */
     final BitSet failed = new BitSet();
+    /** Those that have failed in its current process, and have not worked anywhere since. */
     final BitSet failedInProcess = new BitSet();
 
     private final Fleet fleet;
@@ -172,6 +173,7 @@ final class KubePod {
         var previous = new BitSet();
         shards().forEach(previous::set);
         isFrozen = true;
+        frozen.isFrozen = true;
         frozen.ignoresSignals = true;
         frozen.asksForShards = false;
         fleet.later(TTL, () -> {

@@ -211,7 +211,9 @@ final class Promises {
 
     private boolean hasTooFewShards() {
         // A StatefulSet that has been scaled up does not scale down while a pod is unready.
-        int pods = combination.rollout() == Rollout.STATEFUL_SET ? pods().size() : 0;
+        // A pod of a rollout can become ready with a shard that fails slowly, and then lose it.
+        boolean keepsExtraPods = combination.rollout() == Rollout.STATEFUL_SET || combination.work().isSlow();
+        int pods = keepsExtraPods ? pods().size() : 0;
         return combination.probe() == Probe.READINESS
                 && Math.max(combination.replicas(), pods) > combination.goodShards();
     }
@@ -305,7 +307,8 @@ final class Promises {
         if (isComparable && !shards.equals(absence.of.shards)) {
             misplaced(absence, "it has returned to " + shards, absence.of.shards.isEmpty()
                     || absence.of.shards.stream().anyMatch(shard -> story.fleet.status().of(shard).isTrial())
-                    || pods().stream().anyMatch(other -> !other.isReady && !other.shards().isEmpty()));
+                    || pods().stream().anyMatch(other -> !other.equals(pod) && !other.isAvailable()
+                            && !other.shards().isEmpty()));
         }
     }
 

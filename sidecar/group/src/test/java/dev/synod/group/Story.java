@@ -49,6 +49,9 @@ final class Story {
         fleet.onStart = (process, shard) -> {
             KubePod pod = workload.pods.stream().filter(each -> process.equals(each.process)).findFirst()
                     .orElseThrow();
+            if (canRun(pod, shard)) {
+                workload.pods.forEach(each -> each.failedInProcess.clear(shard));
+            }
             pod.started(shard);
             promises.started(pod, shard);
             work(pod, shard);
