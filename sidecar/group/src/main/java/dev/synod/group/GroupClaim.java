@@ -394,7 +394,7 @@ public final class GroupClaim {
         };
         PodStanding pod = owner.standing();
         var report = new Report(pod.version().hashCode(), probeSeconds, pod.hasLostReadiness(),
-                shards.endedAs(BlockEnd.Returned.class), errors);
+                shards.isLate(), shards.endedAs(BlockEnd.Returned.class), errors);
         var facts = new ReplicaFacts(standing, obstacle, limit,
                 standing == Standing.COPY ? 0 : times.returnSeconds(), new BitSet(), report);
         return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,

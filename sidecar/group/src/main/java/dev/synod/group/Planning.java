@@ -50,7 +50,10 @@ final class Planning {
 
     /** Whether the block of the shard has been running for this time. If it runs, that time gets a round. */
     boolean hasRun(ShardRow shard, long millis) {
-        return shard.runsAt(shard.owner) && hasPassed(shard.sinceMillis + millis);
+        // The sidecar of a frozen process still gets locks.
+        ReplicaRow owner = shard.owner;
+        return owner != null && !owner.report().isLate() && shard.runsAt(owner)
+                && hasPassed(shard.sinceMillis + millis);
     }
 
     boolean works(ShardRow shard) {

@@ -55,11 +55,12 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
      * @param version the hash code of the version of its pod; 0 if that is unknown
      * @param probeSeconds how long its blocks must run for the probe that its pod waits for; 0 if it does not
      * @param hasLostReadiness see {@link dev.synod.claim.PodStanding#hasLostReadiness}
+     * @param isLate whether it has held a shard for a second without starting its block
      * @param returned the shards whose blocks have returned without a signal
      * @param errors the errors of the failed shards of its record, as far as they fit
      */
-    public record Report(int version, int probeSeconds, boolean hasLostReadiness, BitSet returned,
-            List<Failure> errors) {}
+    public record Report(int version, int probeSeconds, boolean hasLostReadiness, boolean isLate,
+            BitSet returned, List<Failure> errors) {}
 
     /** The blocks of these shards have failed with this error. */
     public record Failure(BitSet shards, String error) {}
@@ -98,6 +99,7 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
         out.writeInt(report.version());
         out.writeNaturalInt(report.probeSeconds());
         out.writeBoolean(report.hasLostReadiness());
+        out.writeBoolean(report.isLate());
         ReplicaRecord.writeShards(out, report.returned());
         out.writeByte(report.errors().size());
         for (Failure failure : report.errors()) {
@@ -146,13 +148,14 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
         int version = in.readInt();
         int probeSeconds = Math.min(in.readNaturalInt(), ReplicaTimes.WAIT_SECONDS_MAX);
         boolean hasLostReadiness = in.readBoolean();
+        boolean isLate = in.readBoolean();
         BitSet returned = ReplicaRecord.readShards(in, count);
         List<Failure> errors = new ArrayList<>();
         for (int left = atMost(in.readByte(), ERRORS_MAX); left > 0; left--) {
             errors.add(new Failure(ReplicaRecord.readShards(in, count),
                     in.readText(ReplicaRecord.ERROR_BYTES_MAX)));
         }
-        return new Report(version, probeSeconds, hasLostReadiness, returned, List.copyOf(errors));
+        return new Report(version, probeSeconds, hasLostReadiness, isLate, returned, List.copyOf(errors));
     }
 
     private static <T> T constant(ByteReader in, T[] all) {

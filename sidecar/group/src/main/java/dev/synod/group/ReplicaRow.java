@@ -13,7 +13,7 @@ final class ReplicaRow {
     /** The rank of a replica that takes no shards. */
     static final int NO_RANK = 4;
 
-    private static final Report NO_REPORT = new Report(0, 0, false, new BitSet(), List.of());
+    private static final Report NO_REPORT = new Report(0, 0, false, false, new BitSet(), List.of());
 
     /** Why a replica is in doubt. Plans store the position of a constant. */
     enum Fault {

@@ -63,6 +63,8 @@ final class Shards {
     /** A few shards need not wait longer for each other than a move takes. */
     private static final int SIGNAL_TURNS_MIN = 64;
 
+    private static final long LATE_NANOS = Timing.SECOND_NANOS;
+
     /** Each change is a call or a message. Further ones wait for the next turn. */
     static final int CHANGES_PER_TURN = 64;
 
@@ -101,6 +103,12 @@ final class Shards {
     int started() {
         return (int) shards.values().stream().filter(shard -> shard.hasBlock() || shard.phase == Phase.ENDED)
                 .count();
+    }
+
+    /** See {@link ReplicaFacts.Report#isLate}. */
+    boolean isLate() {
+        return shards.values().stream().anyMatch(
+                shard -> shard.phase == Phase.READY && alarm.hasPassed(shard.sinceNanos + LATE_NANOS));
     }
 
     /** Tells the proof how long the blocks have been running. */
