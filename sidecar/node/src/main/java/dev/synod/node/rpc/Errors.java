@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of all errors: the status, reason and details of every refusal and failure. All statuses are
- * created here.
+ * created here, or in {@link WorkErrors}.
  */
 public final class Errors {
     /** The domain of every {@link ErrorInfo}. */
@@ -268,47 +268,6 @@ public final class Errors {
                 "key \"%s\" %s, but the request requires %s; nothing was changed; read the key again"
                         .formatted(key, found, wanted))
                 .with("current", Long.toString(current)).raise();
-    }
-
-    /** The job does not exist. */
-    public static StatusRuntimeException jobNotFound(String name, String namespace) {
-        return new Problem(new Row(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_JOB_NOT_FOUND),
-                "there is no job %s in the namespace %s; see synodctl job list".formatted(name, namespace))
-                .raise();
-    }
-
-    /** The state of a job does not allow an action. */
-    public static StatusRuntimeException jobRefuses(String name, String why) {
-        return new Problem(
-                new Row(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_JOB_ACTION_REFUSED),
-                "the job %s was not changed: %s".formatted(name, why)).raise();
-    }
-
-    /** A job has changed during each attempt to change it. */
-    public static StatusRuntimeException jobChanged() {
-        return new Problem(new Row(Status.Code.ABORTED, ErrorReason.ERROR_REASON_REVISION_MISMATCH),
-                "the job changed during each attempt; stop its clients, or try again").raise();
-    }
-
-    /** The group has neither replicas nor a plan. */
-    public static StatusRuntimeException groupNotFound(String name, String namespace) {
-        return new Problem(new Row(Status.Code.NOT_FOUND, ErrorReason.ERROR_REASON_GROUP_NOT_FOUND),
-                "there is no group %s in the namespace %s; see synodctl group list".formatted(name,
-                        namespace))
-                .raise();
-    }
-
-    /** The state of a group does not allow an action. */
-    public static StatusRuntimeException groupRefuses(String name, String why) {
-        return new Problem(
-                new Row(Status.Code.FAILED_PRECONDITION, ErrorReason.ERROR_REASON_GROUP_ACTION_REFUSED),
-                "the group %s was not changed: %s".formatted(name, why)).raise();
-    }
-
-    /** The plan of a group has changed during each attempt to change it. */
-    public static StatusRuntimeException groupChanged() {
-        return new Problem(new Row(Status.Code.ABORTED, ErrorReason.ERROR_REASON_REVISION_MISMATCH),
-                "the plan of the group changed during each attempt; try again").raise();
     }
 
     /** The sidecar is about to stop. */
@@ -573,7 +532,7 @@ public final class Errors {
     }
 
     /** A status under construction. */
-    private static final class Problem {
+    static final class Problem {
         private final com.google.rpc.Status.Builder status;
         private final ErrorInfo.Builder info;
 

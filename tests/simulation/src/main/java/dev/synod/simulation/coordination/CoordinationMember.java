@@ -2,10 +2,7 @@ package dev.synod.simulation.coordination;
 
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
-import dev.synod.member.Answer;
-import dev.synod.member.Consistency;
 import dev.synod.member.Deadlines;
-import dev.synod.member.Failure;
 import dev.synod.member.GroupPlanning;
 import dev.synod.member.Member;
 import dev.synod.member.MemberEffects;
@@ -427,7 +424,7 @@ public final class CoordinationMember
         for (MemberEffects.Answered answered : effects.answers()) {
             OfOperator operator = operators.remove(answered.id());
             if (operator != null) {
-                machine.answer(operator.id(), outcome(running, operator.command(), answered.answer()));
+                machine.answer(operator.id(), AdminCalls.outcome(running, operator.command(), answered.answer()));
             } else if (frontend == null || !frontend.answered(answered.id(), answered.answer())) {
                 applications.answered(answered.id(), answered.answer());
             }
@@ -545,46 +542,13 @@ public final class CoordinationMember
             driver.format(id, format);
         } else if (running == null || running.fault() != null) {
             machine.answer(id, new AdminOutcome.TryLater("no member runs here"));
-        } else if (needsLeader(command) && running.replica().role() != Role.LEADER) {
+        } else if (AdminCalls.needsLeader(command) && running.replica().role() != Role.LEADER) {
             machine.answer(id, new AdminOutcome.NotLeader(running.leader()));
         } else {
             long number = newId();
             operators.put(number, new OfOperator(id, command));
-            happened(event(number, command));
+            happened(AdminCalls.event(number, command, knobs));
         }
-    }
-
-    private static boolean needsLeader(Admin command) {
-        return !(command instanceof Admin.Activate || command instanceof Admin.Status);
-    }
-
-    private MemberEvent event(long id, Admin command) {
-        return switch (command) {
-            case Admin.Activate c -> new MemberEvent.Activate(id);
-            case Admin.Reconfigure c -> new MemberEvent.Reconfigure(id, c.expectedEpoch(), c.voters());
-            case Admin.AddObserver c -> new MemberEvent.AddObserver(id, c.uuid(), c.address());
-            case Admin.RemoveObserver c -> new MemberEvent.RemoveObserver(id, c.uuid());
-            case Admin.TransferTo c -> new MemberEvent.TransferTo(id, c.target());
-            case Admin.Status c ->
-                    new MemberEvent.Read(id, Consistency.linearizable(), knobs.get(Knob.CLIENT_TIMEOUT));
-            case Admin.Format c -> throw new IllegalStateException("handled before");
-        };
-    }
-
-    private static AdminOutcome outcome(Member running, Admin command, Answer answer) {
-        Replica replica = running.replica();
-        return switch (answer) {
-            case Answer.Changed a -> new AdminOutcome.Done();
-            case Answer.NotAllowed a -> new AdminOutcome.Refused(a.text());
-            case Answer.MayRead a -> new AdminOutcome.Status(replica.configuration(), replica.decided(),
-                    replica.established(), replica.leader());
-            case Answer.Failed a -> a.maybeApplied() && !(command instanceof Admin.Status)
-                    ? new AdminOutcome.Unknown()
-                    : a.reason() == Failure.NO_LEADER && needsLeader(command)
-                            ? new AdminOutcome.NotLeader(replica.leader())
-                            : new AdminOutcome.TryLater(a.reason().name());
-            case Answer.Replied a -> throw new IllegalStateException("no reply was asked for");
-        };
     }
 
     // ---- view ---------------------------------------------------------------------------------------------

@@ -24,6 +24,7 @@ import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.GroupMessages;
 import dev.synod.node.rpc.SessionKeyFilter;
+import dev.synod.node.rpc.WorkErrors;
 import dev.synod.state.Command;
 import dev.synod.state.Copies;
 import dev.synod.state.Reply;
@@ -135,7 +136,7 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
                                             response.setRevision(committed.revision()).build());
                                 }
                                 if (triesLeft == 1) {
-                                    throw Errors.groupChanged();
+                                    throw WorkErrors.groupChanged();
                                 }
                                 return control(fields, name, request, triesLeft - 1);
                             });
@@ -149,14 +150,14 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
         return switch (GroupControl.apply(group, action, request.hasShard() ? request.getShard() : null)) {
             case Result.Change change -> change;
             case Result.NoPlan _ when group.replicas().isEmpty() ->
-                    throw Errors.groupNotFound(name, Namespace.of(group.name()).name());
-            case Result.NoPlan _ -> throw Errors.groupRefuses(name, group.status().shardCount() == 0
+                    throw WorkErrors.groupNotFound(name, Namespace.of(group.name()).name());
+            case Result.NoPlan _ -> throw WorkErrors.groupRefuses(name, group.status().shardCount() == 0
                     ? "it has no shards"
                     : "it has no plan yet; try again, and if this lasts, finish the upgrade of the members");
             case Result.NoShard(int count) -> throw Errors.invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID,
                     List.of(Errors.violation("shard",
                             "shard is %s; allowed: 0 to %s".formatted(request.getShard(), count - 1))));
-            case Result.OldReplica(String identity) -> throw Errors.groupRefuses(name, """
+            case Result.OldReplica(String identity) -> throw WorkErrors.groupRefuses(name, """
                     the replica %s would ignore that, because its sidecar is of release 0.10.0; restart its \
                     pod""".formatted(identity));
         };

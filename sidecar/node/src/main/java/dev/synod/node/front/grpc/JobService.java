@@ -19,7 +19,7 @@ import dev.synod.job.JobRecord;
 import dev.synod.job.Trigger;
 import dev.synod.member.Consistency;
 import dev.synod.node.access.Caller;
-import dev.synod.node.rpc.Errors;
+import dev.synod.node.rpc.WorkErrors;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Reply;
@@ -155,11 +155,11 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
             CompletableFuture<ControlJobResponse> changed = change(fields, key, (jobs, value) -> {
                 StoredJobs.Entry entry = value == null ? null : jobs.entry(value);
                 if (value == null || entry == null) {
-                    throw Errors.jobNotFound(name, namespace.resolve(name).name());
+                    throw WorkErrors.jobNotFound(name, namespace.resolve(name).name());
                 }
                 JobRecord record = entry.record();
                 if (record == null) {
-                    throw Errors.jobRefuses(name, "its value is not the record of a job; delete the job");
+                    throw WorkErrors.jobRefuses(name, "its value is not the record of a job; delete the job");
                 }
                 try {
                     return controlled(record, request.hasPlanned()
@@ -168,7 +168,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                             : Control.valueOf(request.getAction().name().substring("JOB_ACTION_".length()))
                                     .apply(record, value.modRevision(), jobs.nowSeconds(), by));
                 } catch (InvalidJobException e) {
-                    throw Errors.jobRefuses(name, String.valueOf(e.getMessage()));
+                    throw WorkErrors.jobRefuses(name, String.valueOf(e.getMessage()));
                 }
             });
             return request.getAction() == JobAction.JOB_ACTION_FORCE_STOP
@@ -242,7 +242,7 @@ final class JobService extends JobServiceGrpc.JobServiceImplBase {
                                     .completedFuture(change.response.apply(committed.revision()));
                         }
                         if (triesLeft == 1) {
-                            throw Errors.jobChanged();
+                            throw WorkErrors.jobChanged();
                         }
                         return decide(fields, triesLeft - 1, decision);
                     });
