@@ -424,7 +424,8 @@ public final class CoordinationMember
         for (MemberEffects.Answered answered : effects.answers()) {
             OfOperator operator = operators.remove(answered.id());
             if (operator != null) {
-                machine.answer(operator.id(), AdminCalls.outcome(running, operator.command(), answered.answer()));
+                machine.answer(operator.id(),
+                        AdminCalls.outcome(running, operator.command(), answered.answer()));
             } else if (frontend == null || !frontend.answered(answered.id(), answered.answer())) {
                 applications.answered(answered.id(), answered.answer());
             }
