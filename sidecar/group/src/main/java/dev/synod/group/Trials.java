@@ -150,7 +150,7 @@ final class Trials {
         }
         long turnMillis = TURN_MILLIS + 1_000L * target.report().probeSeconds();
         return !needsTrial(target) || shard.host == null && (shard.isWaiting || target.healthyHomes > 1)
-                || round.hasRun(shard, turnMillis);
+                || target.equals(shard.owner) && round.hasRun(shard, turnMillis);
     }
 
     private void lend(ShardRow shard, ReplicaRow replica) {
