@@ -13,8 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call, repeated where that is safe: a read always, a command only with the request id of a session, and
- * both only after temporary errors. Any thread may start and cancel it.
+ * One call, repeated where that is safe: a read always, a command with the request id of a session or if it
+ * certainly had no effect, and both only after temporary errors. Any thread may start and cancel it.
  */
 final class Attempts<Q, R> {
     private final Client client;
@@ -36,7 +36,7 @@ final class Attempts<Q, R> {
     enum Kind {
         /** Changes nothing, so it is repeated. */
         READ,
-        /** Changes something without a request id, so it is not repeated. */
+        /** Changes something without a request id, so it is repeated only if it had no effect. */
         ONCE,
         /** Changes something with a request id, so it is repeated. */
         REMEMBERED
@@ -167,14 +167,9 @@ final class Attempts<Q, R> {
                 Math.max(failure.retryAfterNanos(), backoff.nanos(ThreadLocalRandom.current().nextLong()));
         boolean hasTime = deadlineNanos == Long.MAX_VALUE
                 || deadlineNanos - client.time().nanos() - delayNanos > 0;
-        boolean isFull = failure.reason() == ErrorReason.ERROR_REASON_CONNECTION_LIMIT;
-        boolean worthIt = failure.isPassing() || isFull;
-        // A sidecar that is full or stopping, or that refuses the token, has not looked at the request, so
-        // even a command without an id can be sent again.
-        boolean repeatable = kind != Kind.ONCE || !sent || isFull
-                || failure.reason() == ErrorReason.ERROR_REASON_DRAINING
-                || failure.reason() == ErrorReason.ERROR_REASON_UNAUTHENTICATED;
-        if (!repeatable || !worthIt || !hasTime) {
+        boolean worthIt =
+                failure.isPassing() || failure.reason() == ErrorReason.ERROR_REASON_CONNECTION_LIMIT;
+        if (kind == Kind.ONCE && maybeApplied || !worthIt || !hasTime) {
             result.completeExceptionally(reported(failure));
             return;
         }

@@ -84,7 +84,20 @@ class ValuesTest {
     }
 
     @Test
-    void doesNotRepeatAPutWithoutASession() {
+    void repeatsAPutWithoutASessionIfItHadNoEffect() {
+        try (Coordination bare = sidecar.client().withoutSession().connect()) {
+            sidecar.put
+                    .nextFailure(
+                            ScriptedSidecar.error(Status.Code.RESOURCE_EXHAUSTED, "OVERLOADED", false, 0))
+                    .nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "NO_LEADER", false, 0));
+
+            assertThat(bare.values().put("k", Value.of("v"))).isEqualTo(7);
+            assertThat(sidecar.put.requests()).hasSize(3);
+        }
+    }
+
+    @Test
+    void doesNotRepeatAPutWithoutASessionIfItMayHaveBeenApplied() {
         try (Coordination bare = sidecar.client().withoutSession().connect()) {
             sidecar.put
                     .nextFailure(ScriptedSidecar.error(Status.Code.UNAVAILABLE, "LEADER_CHANGED", true, 0));
