@@ -96,7 +96,7 @@ public sealed interface AgentEvent {
         FAILED,
         /** The connection broke, and the call may have reached the member. */
         LOST,
-        /** The connection broke before the call was sent. */
+        /** The connection broke before the call was sent, or the member is stopping and has refused it. */
         NOT_SENT
     }
 }

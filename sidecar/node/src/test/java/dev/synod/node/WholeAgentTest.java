@@ -24,8 +24,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryForever;
@@ -129,6 +134,31 @@ final class WholeAgentTest {
             assertThat(client.checkExists().forPath("/mine").getEphemeralOwner())
                     .isEqualTo(client.getZookeeperClient().getZooKeeper().getSessionId());
         }
+    }
+
+    @Test
+    void noWriteWithoutASessionFailsWhileTheMembersAreRestarted() throws Exception {
+        var isOver = new AtomicBoolean();
+        try (var writers = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> results = Stream.<Future<?>>generate(() -> writers.submit(() -> {
+                while (!isOver.get()) {
+                    put("colour", "red");
+                }
+            })).limit(12).toList();
+            try {
+                for (int member = 0; member < cluster.nodes.size(); member++) {
+                    cluster.nodes.get(member).drain();
+                    cluster.restart(member);
+                    cluster.awaitLeader();
+                }
+            } finally {
+                isOver.set(true);
+            }
+            for (Future<?> result : results) {
+                result.get();
+            }
+        }
+        assertThat(value("colour")).isEqualTo("red");
     }
 
     @Test

@@ -37,7 +37,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
     private final ClientCall<byte[], R> call;
     private final boolean unary;
     private boolean sent;
-    private Status status = Status.OK;
+    private String whyLost = "the agent has changed to another member";
 
     /** @param answers receives the first answer, and one more after each {@link #readOn} */
     MemberRequest(CoreDriver driver, long number, Link link, MethodDescriptor<byte[], R> method,
@@ -83,9 +83,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     /** Why the call has ended without its result, for errors. */
     String whyLost() {
-        return status.isOk()
-                ? "the agent has changed to another member"
-                : String.valueOf(status.getDescription());
+        return whyLost;
     }
 
     @Override
@@ -95,16 +93,21 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     @Override
     public void onClose(Status last, Metadata trailers) {
-        status = last;
         var end = new End(last, trailers);
-        driver.ended(new AgentEvent.Ended(number, last.isOk() ? Ending.COMPLETED : ending(end), end));
+        Ending ending = Ending.COMPLETED;
+        if (!last.isOk()) {
+            ErrorInfo info = Errors.info(end.error());
+            ending = ending(last, info);
+            // The text of a member would advise the application to leave this agent.
+            whyLost = info == null ? String.valueOf(last.getDescription()) : "it is stopping";
+        }
+        driver.ended(new AgentEvent.Ended(number, ending, end));
     }
 
     /** Errors of a member have a reason, and those of the connection have none. */
-    private Ending ending(End end) {
-        ErrorInfo info = Errors.info(end.error());
+    private Ending ending(Status last, @Nullable ErrorInfo info) {
         if (info == null) {
-            return switch (end.status.getCode()) {
+            return switch (last.getCode()) {
                 case UNAVAILABLE, CANCELLED, INTERNAL, UNKNOWN -> sent ? Ending.LOST : Ending.NOT_SENT;
                 default -> Ending.FAILED;
             };
@@ -112,6 +115,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         return switch (info.getReason()) {
             case "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Ending.SESSION_GONE;
             case "PERMISSION_DENIED" -> Ending.DENIED;
+            case "DRAINING" -> Ending.NOT_SENT;
             case "REVISION_MISMATCH", "LOCK_KIND_MISMATCH", "LOCK_MODE_MISMATCH", "LOCK_NOT_HELD",
                     "FENCING_TOKEN_STALE", "FENCING_TOKEN_UNKNOWN", "NOT_LEADER", "CANDIDATE_NOT_FOUND" ->
                     Ending.REFUSED;

@@ -292,9 +292,12 @@ final class CallAdmission {
         return drained;
     }
 
-    /** Later calls do not extend the wait: without a quorum, their clients would repeat them without end. */
+    /**
+     * Later calls do not extend the wait: without a quorum, their clients would repeat them without end. An
+     * agent that is still connected may have sent a call, and could not know whether it has arrived.
+     */
     private void checkDrained(List<? extends OpenCall<?, ?>> underWay, BooleanSupplier hasSessions) {
-        if (open.isEmpty() && !hasSessions.getAsBoolean()
+        if (open.isEmpty() && agents.used() == 0 && !hasSessions.getAsBoolean()
                 || linger.isOver() && underWay.stream().noneMatch(open::contains)) {
             drained.complete(null);
         } else {

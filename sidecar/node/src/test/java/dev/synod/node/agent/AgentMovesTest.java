@@ -10,6 +10,8 @@ import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.member.Answer;
+import dev.synod.member.Failure;
 import dev.synod.node.AgentLog;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -177,12 +179,26 @@ class AgentMovesTest {
         first.acquiring();
 
         moveTo(second);
-        second.acquiring().onError(Errors.draining());
+        second.acquiring().onError(Errors.failed(new Answer.Failed(Failure.NO_LEADER, false, null, 0)));
 
         Shown shown = Shown.of(asked.error());
-        assertThat(shown.reason()).isEqualTo("DRAINING");
+        assertThat(shown.reason()).isEqualTo("NO_LEADER");
         assertThat(shown.metadata()).containsEntry("maybe_applied", "true");
         assertThat(shown.retryable()).isTrue();
+    }
+
+    @Test
+    void aCallWithoutARequestIdThatAStoppingMemberRefusesGoesToTheNextOne() {
+        first.becomeReady();
+        Received<AcquireLockResponse> asked = acquire();
+        StreamObserver<AcquireLockResponse> refused = first.acquiring();
+
+        first.becomeUnready();
+        refused.onError(Errors.draining());
+        second.becomeReady();
+        grant(second.acquiring(), 6);
+
+        assertThat(asked.next().getFencingToken()).isEqualTo(6);
     }
 
     // Moves.
