@@ -1,6 +1,7 @@
 package dev.synod.agent;
 
 import dev.synod.bytes.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An event for an agent. The caller numbers the <em>streams</em> and <em>calls</em> of applications from 1,
@@ -47,9 +48,23 @@ public sealed interface AgentEvent {
      * @param timeoutNanos how long it may wait for a member; {@link Long#MAX_VALUE} if it has no deadline
      * @param isResumable whether it is a stream or a wait without a limit, and its client continues it at
      *     another member without a loss
+     * @param watched null unless it is a watch that can share a call to the member
      */
-    record Called(long call, Repetition repetition, long claimant, long timeoutNanos, boolean isResumable)
-            implements AgentEvent {}
+    record Called(long call, Repetition repetition, long claimant, long timeoutNanos, boolean isResumable,
+            @Nullable Watched watched) implements AgentEvent {
+        public Called(long call, Repetition repetition, long claimant, long timeoutNanos,
+                boolean isResumable) {
+            this(call, repetition, claimant, timeoutNanos, isResumable, null);
+        }
+    }
+
+    /**
+     * What a watch reports.
+     *
+     * @param topic equal for watches that differ only in their start
+     * @param startRevision the first revision to report; 0 for all changes from now on
+     */
+    record Watched(String topic, long startRevision) {}
 
     /** What happens if a call is made twice. */
     enum Repetition {
@@ -76,8 +91,17 @@ public sealed interface AgentEvent {
      * A message for {@link AgentEffect.Forward}.
      *
      * @param isGrant whether it says that the session holds a lock or leads
+     * @param progress needed only if the call has {@link Watched}
      */
-    record Answered(long request, Opaque answer, boolean isGrant) implements AgentEvent {}
+    record Answered(long request, Opaque answer, boolean isGrant, @Nullable Progress progress)
+            implements AgentEvent {
+        public Answered(long request, Opaque answer, boolean isGrant) {
+            this(request, answer, isGrant, null);
+        }
+    }
+
+    /** With this message, a watch has reported all changes up to this revision, and no later one. */
+    record Progress(long revision, boolean isBookmark) {}
 
     /** A request of any kind has ended with this {@code status}. */
     record Ended(long request, Ending ending, Opaque status) implements AgentEvent {}

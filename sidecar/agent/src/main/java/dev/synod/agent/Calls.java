@@ -6,6 +6,7 @@ import dev.synod.member.Deadlines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   lost without a notice, so the call is repeated.
  *   <li>When a session has moved, its claims at the previous member count as lost. A member that lags does
  *   not learn of the move, and would never end them.
+ *   <li>Equal watches share one call ({@link Audiences}).
  * </ol>
  */
 final class Calls {
@@ -32,6 +34,7 @@ final class Calls {
     private final TreeMap<Long, Call> open = new TreeMap<>();
     /** The calls that wait for a member or a session, in the order of their arrival. */
     private final TreeMap<Long, Call> blocked = new TreeMap<>();
+    private final Audiences audiences = new Audiences();
 
     Calls(AgentCore agent) {
         this.agent = agent;
@@ -40,11 +43,14 @@ final class Calls {
     void called(AgentEvent.Called event) {
         Call call = new Call(event);
         open.put(call.id, call);
+        if (event.watched() != null) {
+            audiences.add(call.id, event.watched());
+        }
         call.begin();
     }
 
     void cancelled(long id) {
-        Call call = open.get(id);
+        Call call = open.get(audiences.leave(id));
         if (call != null) {
             call.forget();
         }
@@ -203,6 +209,9 @@ final class Calls {
                 report();
             } else if (held.size() == 1) {
                 pass();
+                if (answer.progress() != null && audiences.advance(id, link, answer.progress())) {
+                    forget();
+                }
             }
         }
 
@@ -229,8 +238,8 @@ final class Calls {
 
         void pass() {
             answered = true;
-            for (Opaque message : held) {
-                agent.emit(new AgentEffect.Answer(id, message));
+            for (long listener : audiences.listenersOf(id)) {
+                held.forEach(message -> agent.emit(new AgentEffect.Answer(listener, message)));
             }
             held.clear();
         }
@@ -271,13 +280,17 @@ final class Calls {
         }
 
         void end(Opaque status, boolean maybeApplied) {
-            forget();
-            agent.emit(new AgentEffect.EndCall(id, status, maybeApplied));
+            finish(listener -> new AgentEffect.EndCall(listener, status, maybeApplied));
         }
 
         void fail(Problem problem) {
+            finish(listener -> new AgentEffect.FailCall(listener, problem, mayLive));
+        }
+
+        void finish(LongFunction<AgentEffect> end) {
+            List<Long> listeners = audiences.listenersOf(id);
             forget();
-            agent.emit(new AgentEffect.FailCall(id, problem, mayLive));
+            listeners.forEach(listener -> agent.emit(end.apply(listener)));
         }
 
         void endAttempt() {
@@ -292,6 +305,7 @@ final class Calls {
             endAttempt();
             timer.clear();
             open.remove(id);
+            audiences.forget(id);
         }
     }
 }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A grant is reported only while the session is ACTIVE here; otherwise it is held back until the
  *   session is ACTIVE again or has ended.
  *   <li>When the last waiting call of a claimant ends without the lock, a remaining place in the queue or a
- *   late grant is withdrawn.
+ *   late grant is withdrawn. After a broken connection, the claimant first gets time to repeat the call.
  * </ol>
  */
 final class Claims extends Part {
@@ -86,6 +86,7 @@ final class Claims extends Part {
         boolean leaving;
         /** No caller waits for its answer. */
         boolean abandoned;
+        boolean mayBeRepeated;
         Deadlines.@Nullable Key deadline;
         /** While it waits for a withdrawal before its command is submitted. */
         Deadlines.@Nullable Key submittedBy;
@@ -148,6 +149,9 @@ final class Claims extends Part {
         Claim claim = new Claim(event.id(), key, event.timeoutNanos());
         if (!enter(claim)) {
             return;
+        }
+        if (withdrawals.callOff(key.ofLock())) {
+            leavesSomething(claim);
         }
         claim.waitsUntilNanos = Deadlines.after(context.nowNanos(), command.queue() ? event.waitNanos() : 0);
         if (command.queue() && claim.waitsUntilNanos != Long.MAX_VALUE) {
@@ -466,7 +470,7 @@ final class Claims extends Part {
         if (calls.claims.isEmpty()) {
             byKey.remove(claim.key);
             if (calls.leavesSomething && !claim.key.election()) {
-                withdrawals.begin(claim.key.ofLock(), null);
+                withdrawals.abandon(claim.key.ofLock(), claim.mayBeRepeated);
             }
         }
     }
@@ -554,8 +558,10 @@ final class Claims extends Part {
     }
 
     /** The caller of an acquire is gone; a grant that another call received is kept. */
-    void giveBack(long callId, Command.AcquireLock command) {
-        if (byId.containsKey(callId)) {
+    void giveBack(long callId, Command.AcquireLock command, boolean mayBeRepeated) {
+        Claim claim = byId.get(callId);
+        if (claim != null) {
+            claim.mayBeRepeated = mayBeRepeated;
             cancel(callId);
             return;
         }
@@ -570,7 +576,7 @@ final class Claims extends Part {
         if (calls != null) {
             calls.leavesSomething = true; // another call of the same claimant is still waiting
         } else {
-            withdrawals.begin(key.ofLock(), null);
+            withdrawals.abandon(key.ofLock(), mayBeRepeated);
         }
     }
 

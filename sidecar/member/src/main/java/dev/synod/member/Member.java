@@ -183,7 +183,8 @@ public final class Member {
                     claims.stand(e, encoded);
                 }
             }
-            case MemberEvent.GiveBack e -> claims.giveBack(e.id(), e.command());
+            case MemberEvent.GiveBack e -> claims.giveBack(e.id(), e.command(), false);
+            case MemberEvent.CutOff e -> claims.giveBack(e.id(), e.command(), true);
             case MemberEvent.Read e -> reads.answer(e);
             case MemberEvent.Watch e -> watches.open(e);
             case MemberEvent.Cancel e -> {

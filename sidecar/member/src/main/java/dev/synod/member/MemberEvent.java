@@ -144,6 +144,15 @@ public sealed interface MemberEvent {
      */
     record GiveBack(long id, Command.AcquireLock command) implements MemberEvent {}
 
+    /**
+     * The connection of an {@link Acquire} has broken. It is given back like by {@link GiveBack}, unless its
+     * claimant repeats it soon.
+     *
+     * @param id the id of that claim
+     * @param command the command of that claim
+     */
+    record CutOff(long id, Command.AcquireLock command) implements MemberEvent {}
+
     /** The caller of a request, candidacy or watch is gone. */
     record Cancel(long id) implements MemberEvent {}
 

@@ -26,6 +26,11 @@ record MemberTimers(long heartbeatNanos, long electionTimeoutNanos) {
         return heartbeatNanos;
     }
 
+    /** How long a claim whose connection has broken waits for its repetition. */
+    long repetitionNanos() {
+        return 3 * electionTimeoutNanos;
+    }
+
     /** The interval at which a leader with a full window reports its backlog. */
     long backlogNanos() {
         return heartbeatNanos;

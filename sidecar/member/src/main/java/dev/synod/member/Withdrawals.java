@@ -69,11 +69,16 @@ final class Withdrawals {
         }
     }
 
+    /** Beyond this number, claims whose connections have broken are withdrawn at once. */
+    private static final int POSTPONED_MAX = 4_096;
+
     private final MemberContext context;
     private final Proposals proposals;
     private final Attachments attachments;
     private final BiPredicate<LockClaim, Long> isReported;
     private final TreeMap<LockClaim, Withdrawal> underWay = new TreeMap<>();
+    private final TreeMap<LockClaim, Deadlines.Key> postponed = new TreeMap<>();
+    private final Deadlines<LockClaim> deadlines = new Deadlines<>();
     private long againAtNanos = Long.MAX_VALUE;
 
     Withdrawals(MemberContext context, Proposals proposals, Attachments attachments,
@@ -85,7 +90,26 @@ final class Withdrawals {
     }
 
     long nextDeadlineNanos() {
-        return againAtNanos;
+        return Math.min(againAtNanos, deadlines.nextNanos());
+    }
+
+    /** Withdraws a claim without a caller. If its call may be repeated, that gets some time first. */
+    void abandon(LockClaim claim, boolean mayBeRepeated) {
+        boolean _ = callOff(claim);
+        if (mayBeRepeated && postponed.size() < POSTPONED_MAX) {
+            postponed.put(claim, deadlines.add(context.nowNanos() + context.timers.repetitionNanos(), claim));
+        } else {
+            begin(claim, null);
+        }
+    }
+
+    /** Calls off a withdrawal that has not begun, and returns whether there was one. */
+    boolean callOff(LockClaim claim) {
+        Deadlines.Key deadline = postponed.remove(claim);
+        if (deadline != null) {
+            deadlines.remove(deadline);
+        }
+        return deadline != null;
     }
 
     /** Withdraws a claim; {@code caller} may be null, and is ignored when a withdrawal is already running. */
@@ -208,8 +232,13 @@ final class Withdrawals {
         withdrawal.next.forEach(Runnable::run);
     }
 
-    /** Repeats withdrawals that were refused. */
+    /** Begins withdrawals that were postponed, and repeats those that were refused. */
     void tick() {
+        for (LockClaim due = deadlines.takeDue(context.nowNanos()); due != null;
+                due = deadlines.takeDue(context.nowNanos())) {
+            postponed.remove(due);
+            begin(due, null);
+        }
         if (context.nowNanos() < againAtNanos) {
             return;
         }

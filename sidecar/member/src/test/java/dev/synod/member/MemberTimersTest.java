@@ -39,6 +39,20 @@ final class MemberTimersTest {
         assertThat(millisUntilRepeatedAfter(Failure.DIVERGED)).isEqualTo(100);
     }
 
+    @Test
+    void aClaimWhoseConnectionHasBrokenIsWithdrawnAfterThreeElectionTimeouts() {
+        leader.replyOf(leader.acquire(lock(leader.open(60_000)), 0));
+        Command.AcquireLock command = lock(follower.open(60_000));
+        long waiting = follower.acquire(command, Long.MAX_VALUE);
+        cluster.pass(100);
+        long brokenNanos = cluster.now;
+
+        follower.step(new MemberEvent.CutOff(waiting, command));
+        cluster.await(() -> leader.member.state().lock("l").queue().isEmpty());
+
+        assertThat((cluster.now - brokenNanos) / MILLIS).isBetween(3_000L, 3_100L);
+    }
+
     private static Command.AcquireLock lock(long session) {
         return new Command.AcquireLock(new Request(session, 1, 0), "l", "o", LockMode.EXCLUSIVE, 1, true);
     }

@@ -101,6 +101,47 @@ final class WithdrawalsTest {
         assertThat(follower.failureOf(waiting)).isEqualTo(new Answer.Failed(Failure.NO_LEADER, true));
     }
 
+    @ParameterizedTest(name = "queued before the break: {0}, released before the repetition: {1}")
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aCallThatIsRepeatedAfterABrokenConnectionKeepsItsPlace(boolean isQueued, boolean isReleased) {
+        Cluster.Node node = cluster.follower();
+        long holder = node.open(60_000);
+        long first = node.open(60_000);
+        long second = node.open(60_000);
+        node.replyOf(node.acquire(lock(holder, "holder"), Long.MAX_VALUE));
+        long broken = node.acquire(lock(first, "first"), Long.MAX_VALUE);
+        cluster.pass(isQueued ? 100 : 0);
+        node.step(new MemberEvent.CutOff(broken, lock(first, "first")));
+        long behind = node.acquire(lock(second, "second"), Long.MAX_VALUE);
+        Command release = new Command.ReleaseLock(new Request(holder, 2, 0), "l", "holder", 0);
+        if (isReleased) {
+            node.reply(release);
+        }
+        cluster.pass(1_000);
+
+        long repeated = node.acquire(lock(first, "first"), Long.MAX_VALUE);
+        cluster.pass(10_000);
+        node.reply(release);
+
+        assertThat(node.replyOf(repeated)).isInstanceOf(Reply.Granted.class);
+        cluster.pass(10_000);
+        assertThat(node.answers).doesNotContainKey(behind);
+    }
+
+    @Test
+    void aGrantForABrokenCallPassesToTheNextWaiterIfTheCallIsNotRepeated() {
+        Cluster.Node node = cluster.follower();
+        Command.AcquireLock command = lock(node.open(60_000), "first");
+        long broken = node.acquire(command, Long.MAX_VALUE);
+        node.replyOf(broken);
+        long next = node.acquire(lock(node.open(60_000), "second"), Long.MAX_VALUE);
+
+        node.step(new MemberEvent.CutOff(broken, command));
+
+        assertThat(node.replyOf(next)).isInstanceOf(Reply.Granted.class);
+        assertThat(node.member.state().session(command.request().session())).isNotNull();
+    }
+
     @Test
     void aGrantThatTwoCallsReceivedIsReleasedOnlyWhenBothAreGone() {
         Cluster.Node node = cluster.follower();

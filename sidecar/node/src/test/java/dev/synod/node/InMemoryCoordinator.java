@@ -41,6 +41,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -242,7 +243,7 @@ public final class InMemoryCoordinator implements Coordinator {
 
     @Override
     public CompletableFuture<Answer> acquire(Command.AcquireLock command, @Nullable Duration wait,
-            Duration timeout) {
+            Duration timeout, BooleanSupplier isCutOff) {
         if (!attached.containsKey(command.request().session())) {
             return CompletableFuture.completedFuture(
                     new Answer.Failed(Failure.SESSION_NOT_ATTACHED, false, null, 0));

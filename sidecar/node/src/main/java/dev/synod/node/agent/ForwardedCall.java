@@ -63,7 +63,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         Duration remaining = CallDeadline.remaining();
         number = driver.add(this);
         long timeoutNanos = remaining == null ? Long.MAX_VALUE : remaining.toNanos();
-        driver.happened(method.called(number, whole, timeoutNanos, resumes));
+        driver.happened(method.called(number, whole, application.name(), timeoutNanos, resumes));
     }
 
     @Override
@@ -76,10 +76,14 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     MemberRequest<byte[]> forward(Link link, long requestNumber) {
         var sending = new MemberRequest<>(driver, requestNumber, link, method.descriptor(), deadline,
                 answer -> driver.happened(
-                        new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer))));
+                        new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer),
+                                method.progress(answer))));
         attempt = sending;
         sending.start(SessionKeyFilter.headers(application.name()), Objects.requireNonNull(request));
         sending.halfClose();
+        if (method.reads()) {
+            sending.readOn(Integer.MAX_VALUE - 1); // a watch may continue for other applications
+        }
         return sending;
     }
 
@@ -90,7 +94,9 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
             call.sendHeaders(new Metadata());
         }
         call.sendMessage(((Message) message).bytes());
-        attempt().readOn(1);
+        if (!method.reads()) {
+            attempt().readOn(1);
+        }
     }
 
     void end(AgentEffect.EndCall end) {

@@ -9,16 +9,25 @@ import dev.synod.agent.AgentEvent.Repetition;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Request;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Method;
 import dev.synod.node.rpc.Methods;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** Reads from the bytes of a method's messages the few facts that the core needs. */
 final class ForwardedMethod {
+    /** The core keeps the request of a watch that it may share. Only unknown fields make one larger. */
+    private static final int WATCH_BYTES_MAX = 1_024;
+
     private final MethodDescriptor<byte[], byte[]> descriptor;
+    private final Summaries summaries;
+    private final boolean watchesValues;
     private final boolean reads;
     private final boolean acquires;
     private final boolean campaigns;
@@ -27,9 +36,12 @@ final class ForwardedMethod {
     private final int requestTag;
     private final int foreverTag;
 
-    ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor) {
+    ForwardedMethod(MethodDescriptor<byte[], byte[]> descriptor, Summaries summaries) {
         Method method = Methods.of(descriptor);
         this.descriptor = descriptor;
+        this.summaries = summaries;
+        this.watchesValues = descriptor.getFullMethodName()
+                .equals(ValueServiceGrpc.getWatchValuesMethod().getFullMethodName());
         this.reads = method.repetition() == Method.Repetition.READS;
         this.acquires = method.kind() == CallKind.ACQUIRE;
         this.campaigns = method.kind() == CallKind.CAMPAIGN;
@@ -52,8 +64,16 @@ final class ForwardedMethod {
         return tag("namespace", WireFormat.WIRETYPE_LENGTH_DELIMITED);
     }
 
+    boolean reads() {
+        return reads;
+    }
+
     MethodDescriptor<byte[], byte[]> descriptor() {
         return descriptor;
+    }
+
+    Summaries summaries() {
+        return summaries;
     }
 
     /**
@@ -61,10 +81,12 @@ final class ForwardedMethod {
      *
      * @param resumes see {@link dev.synod.node.rpc.Resumption}
      */
-    AgentEvent.Called called(long call, byte[] request, long timeoutNanos, boolean resumes) {
+    AgentEvent.Called called(long call, byte[] request, long application, long timeoutNanos,
+            boolean resumes) {
         boolean lasts = descriptor.getType() != MethodDescriptor.MethodType.UNARY;
         if (reads) {
-            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos, resumes && lasts);
+            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos, resumes && lasts,
+                    timeoutNanos == Long.MAX_VALUE ? watched(request, application, resumes) : null);
         }
         long claimant = 0;
         Request.Builder id = Request.newBuilder();
@@ -87,6 +109,33 @@ final class ForwardedMethod {
         return new AgentEvent.Called(call,
                 id.getRequestId() == 0 ? Repetition.HARMFUL : Repetition.REMEMBERED, claimant, timeoutNanos,
                 resumes && lasts);
+    }
+
+    /**
+     * Only watches of values share calls, because a lock, an election or a group can change without a new
+     * revision. They must belong to one application, because messages contain the keys of its sessions.
+     */
+    private AgentEvent.@Nullable Watched watched(byte[] request, long application, boolean resumes) {
+        if (!watchesValues || request.length > WATCH_BYTES_MAX) {
+            return null;
+        }
+        try {
+            WatchValuesRequest watch = WatchValuesRequest.parseFrom(request);
+            String rest = watch.toBuilder().clearStartRevision().build().toByteString()
+                    .toString(StandardCharsets.ISO_8859_1);
+            return new AgentEvent.Watched(application + " " + resumes + " " + rest, watch.getStartRevision());
+        } catch (InvalidProtocolBufferException e) {
+            return null; // the member reports the error with its details
+        }
+    }
+
+    /** Null unless the method watches values. */
+    AgentEvent.@Nullable Progress progress(byte[] answer) {
+        if (!watchesValues) {
+            return null;
+        }
+        Summaries.Summary summary = summaries.of(answer);
+        return new AgentEvent.Progress(summary.revision(), summary.isBookmark());
     }
 
     boolean isGrant(byte[] answer) {

@@ -1,6 +1,5 @@
 package dev.synod.node.agent;
 
-import com.google.protobuf.Message;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Feed;
@@ -31,7 +30,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -121,13 +119,11 @@ final class Forwarding {
     /** Starts a call to a member. */
     private final class Handler implements ServerCallHandler<byte[], byte[]> {
         private final ForwardedMethod method;
-        private final Function<byte[], Message> parser;
         private final CallKind kind;
         private final UnaryOperator<byte[]> withNamespace;
 
         Handler(MethodDescriptor<byte[], byte[]> method, MethodDescriptor<?, ?> typed) {
-            this.parser = answer -> (Message) typed.parseResponse(new ByteArrayInputStream(answer));
-            this.method = new ForwardedMethod(method);
+            this.method = new ForwardedMethod(method, new Summaries(typed));
             this.kind = Methods.of(method).kind();
             this.withNamespace = namespace.inField(this.method.namespaceTag());
         }
@@ -159,7 +155,7 @@ final class Forwarding {
                 app = new UnaryAnswer(call, () -> ended.complete(true));
             } else {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
-                app = new StreamAnswers(call, feed, parser, copies);
+                app = new StreamAnswers(call, feed, method.summaries(), copies);
             }
             var forwarded = new ForwardedCall(driver, app, method, application.get(), resumes);
             Uncaught.then(ended, over -> forwarded.onCancel());

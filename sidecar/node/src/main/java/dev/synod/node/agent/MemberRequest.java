@@ -37,6 +37,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
     private final ClientCall<byte[], R> call;
     private final boolean unary;
     private boolean sent;
+    private boolean isCancelled;
     private String whyLost = "the agent has changed to another member";
 
     /** @param answers receives the first answer, and one more after each {@link #readOn} */
@@ -73,6 +74,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
     }
 
     void cancel() {
+        isCancelled = true;
         call.cancel("the agent no longer needs the call", null);
     }
 
@@ -93,6 +95,9 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     @Override
     public void onClose(Status last, Metadata trailers) {
+        if (isCancelled) {
+            return;
+        }
         var end = new End(last, trailers);
         Ending ending = Ending.COMPLETED;
         if (!last.isOk()) {

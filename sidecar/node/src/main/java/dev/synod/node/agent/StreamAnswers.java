@@ -1,11 +1,5 @@
 package dev.synod.node.agent;
 
-import com.google.protobuf.Message;
-import dev.synod.coordination.v1.CampaignResponse;
-import dev.synod.coordination.v1.ObserveElectionResponse;
-import dev.synod.coordination.v1.WatchGroupResponse;
-import dev.synod.coordination.v1.WatchLockResponse;
-import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.rpc.Feed;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
@@ -15,7 +9,6 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Passes the messages of a member to the application. It accepts them at any speed: unread messages would
@@ -44,38 +37,15 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
         }
     }
 
-    /**
-     * What a feed must know about a message.
-     *
-     * @param events 0 for a bookmark
-     */
-    private record Summary(long revision, int events) {
-        static Summary of(Message message) {
-            return switch (message) {
-                case WatchValuesResponse m -> new Summary(m.getRevision(),
-                        m.hasBookmark() ? 0 : Math.max(1, m.getChanges().getEventsCount()));
-                case WatchLockResponse m ->
-                        new Summary(m.getRevision(), m.hasState() ? 1 : m.getEventsCount());
-                case ObserveElectionResponse m ->
-                        new Summary(m.getRevision(), m.hasState() ? 1 : m.getEventsCount());
-                case WatchGroupResponse m -> new Summary(m.getRevision(), m.hasGroup() ? 1 : 0);
-                case CampaignResponse m -> new Summary(m.getRevision(), 1);
-                default -> throw new IllegalArgumentException(
-                        "not a message of a stream: " + message.getClass());
-            };
-        }
-    }
-
     private final Feed<byte[]> feed;
-    private final Function<byte[], Message> parser;
+    private final Summaries summaries;
     private final Copies copies;
 
     /** Passes messages to {@code feed}, which writes to {@code call}. */
-    StreamAnswers(ServerCall<byte[], byte[]> call, Feed<byte[]> feed, Function<byte[], Message> parser,
-            Copies copies) {
+    StreamAnswers(ServerCall<byte[], byte[]> call, Feed<byte[]> feed, Summaries summaries, Copies copies) {
         super(call);
         this.feed = feed;
-        this.parser = parser;
+        this.summaries = summaries;
         this.copies = copies;
     }
 
@@ -89,11 +59,11 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
 
     @Override
     public void sendMessage(byte[] message) {
-        Summary summary = Summary.of(parser.apply(message));
-        if (summary.events == 0) {
-            feed.addIfIdle(message, summary.revision);
+        Summaries.Summary summary = summaries.of(message);
+        if (summary.isBookmark()) {
+            feed.addIfIdle(message, summary.revision());
         } else {
-            feed.add(copies.shared(message, summary.revision), summary.events, summary.revision);
+            feed.add(copies.shared(message, summary.revision()), summary.events(), summary.revision());
         }
     }
 

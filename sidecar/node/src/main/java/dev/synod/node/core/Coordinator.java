@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,11 @@ public interface Coordinator {
      * claim. It never completes exceptionally otherwise.
      *
      * @param wait maximum time in the queue; null if unlimited
+     * @param isCutOff whether the cause of a cancellation is a broken connection; see {@link
+     *     dev.synod.member.MemberEvent.CutOff}
      */
     CompletableFuture<Answer> acquire(Command.AcquireLock command, @Nullable Duration wait,
-            Duration timeout);
+            Duration timeout, BooleanSupplier isCutOff);
 
     /**
      * Adds a candidate to an election; see {@link dev.synod.member.MemberEvent.Stand}.

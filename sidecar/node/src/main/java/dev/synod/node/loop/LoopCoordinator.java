@@ -26,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -53,7 +54,7 @@ final class LoopCoordinator implements Coordinator {
 
     @Override
     public CompletableFuture<Answer> acquire(Command.AcquireLock command, @Nullable Duration wait,
-            Duration timeout) {
+            Duration timeout, BooleanSupplier isCutOff) {
         long waitNanos = wait == null ? Long.MAX_VALUE : nanos(wait);
         long id = ids.incrementAndGet();
         CompletableFuture<Answer> answer =
@@ -62,7 +63,9 @@ final class LoopCoordinator implements Coordinator {
             if (answer.isCancelled()) {
                 onLoop(() -> {
                     requests.forget(id);
-                    loop.add(new MemberEvent.GiveBack(id, command));
+                    loop.add(isCutOff.getAsBoolean()
+                            ? new MemberEvent.CutOff(id, command)
+                            : new MemberEvent.GiveBack(id, command));
                 }, () -> {});
             }
         });

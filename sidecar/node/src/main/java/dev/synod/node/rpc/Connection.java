@@ -61,6 +61,7 @@ public final class Connection {
     private SharedLimit.@Nullable Use place;
     private long name;
     private int calls;
+    private boolean hasEnded;
 
     /** A session that is attached over a connection. */
     public interface Session {
@@ -127,6 +128,7 @@ public final class Connection {
                 // There is no connection if the TLS handshake failed.
                 Connection connection = attributes == null ? null : attributes.get(ATTRIBUTE);
                 if (connection != null) {
+                    connection.hasEnded = true;
                     List<Session> rest = new ArrayList<>(connection.sessions.values());
                     rest.forEach(Session::connectionEnded);
                 }
@@ -147,6 +149,11 @@ public final class Connection {
     /** Whether an agent is at the other end. */
     public boolean isOfAgent() {
         return isOfAgent;
+    }
+
+    /** Whether it is closed. This is known before its calls are cancelled. */
+    public boolean hasEnded() {
+        return hasEnded;
     }
 
     /** Whether it stands for many connections, whose clients cannot be told apart. */

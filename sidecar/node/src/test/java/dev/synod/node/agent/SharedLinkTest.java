@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -45,12 +46,16 @@ final class SharedLinkTest {
 
     /** Opens watches whose application reads only their first message. */
     private List<Received<WatchValuesResponse>> paused(int number) {
+        return paused(number, _ -> "config");
+    }
+
+    private List<Received<WatchValuesResponse>> paused(int number, IntFunction<String> keys) {
         ManagedChannel application = served.connect();
         List<Received<WatchValuesResponse>> watches = new ArrayList<>();
         for (int i = 0; i < number; i++) {
             var watch = new Received<WatchValuesResponse>(false);
             ValueServiceGrpc.newStub(application).watchValues(WatchValuesRequest.newBuilder()
-                    .setRange(KeyRange.newBuilder().setKey("config")).build(), watch);
+                    .setRange(KeyRange.newBuilder().setKey(keys.apply(i))).build(), watch);
             watch.read(1);
             watch.next();
             watches.add(watch);
@@ -64,8 +69,36 @@ final class SharedLinkTest {
     }
 
     @Test
+    void equalWatchesOfOneApplicationShareAWatchAtTheMemberUntilTheLastOneEnds() {
+        List<Received<WatchValuesResponse>> watches = paused(100);
+        await().until(() -> served.coordinator.watches() == 1);
+        watches.getFirst().cancel();
+
+        List<Long> revisions = put(3);
+
+        for (Received<WatchValuesResponse> watch : watches.subList(1, watches.size())) {
+            watch.read(revisions.size());
+            revisions.forEach(revision -> assertThat(watch.next().getRevision()).isEqualTo(revision));
+            watch.cancel();
+        }
+        await().until(() -> served.coordinator.watches() == 0);
+    }
+
+    /** Each of them gets the keys of its own sessions. */
+    @Test
+    void twoConnectionsShareNoWatch() {
+        paused(2);
+        paused(2);
+
+        put(1);
+
+        await().until(() -> served.coordinator.watches() == 2);
+    }
+
+    @Test
     void equalMessagesOfPausedWatchesWaitOnceAndNoneIsLost() {
-        List<Received<WatchValuesResponse>> watches = paused(20);
+        List<Received<WatchValuesResponse>> watches =
+                Stream.generate(() -> paused(1).getFirst()).limit(20).toList();
 
         List<Long> revisions = put(30); // 30 MB in all, and 8 MiB are allowed
 
@@ -113,7 +146,7 @@ final class SharedLinkTest {
             for (int i = 0; i < CallLimits.DEFAULT.sessionsMax(); i++) {
                 sessions.createSession(CreateSessionRequest.getDefaultInstance());
             }
-            paused(CallLimits.DEFAULT.watchesMax());
+            paused(CallLimits.DEFAULT.watchesMax(), i -> "config-" + i);
         }
 
         assertThat(served.coordinator.watches()).isEqualTo(2 * CallLimits.DEFAULT.watchesMax());

@@ -242,6 +242,9 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Frame.Closed f -> {
                     List.copyOf(streams.values())
                             .forEach(stream -> stream.ended(direct && f.byPeer() && stream.hasHeartbeat));
+                    claims.replaceAll((_, event) -> event instanceof MemberEvent.GiveBack back
+                            ? new MemberEvent.CutOff(back.id(), back.command())
+                            : event);
                     List.copyOf(claims.keySet()).forEach(this::cancel);
                 }
                 default -> throw new IllegalArgumentException("a member received " + frame);

@@ -78,7 +78,8 @@ final class LockService extends LockServiceGrpc.LockServiceImplBase {
      */
     private CompletableFuture<AcquireLockResponse> acquire(Command.AcquireLock command,
             @Nullable Duration wait, SessionKeyFilter keyFilter, Set<String> scoped) {
-        CompletableFuture<Answer> claim = coordinator.acquire(command, wait, calls.firstTimeout());
+        CompletableFuture<Answer> claim =
+                coordinator.acquire(command, wait, calls.firstTimeout(), keyFilter.connection()::hasEnded);
         CompletableFuture<AcquireLockResponse> response = claim
                 .thenCompose(answer -> withPermitsInForce(answer, command.name()))
                 .thenApply(answer -> acquired(UnaryCalls.replied(answer, command, scoped), keyFilter));
