@@ -8,6 +8,7 @@ import dev.synod.group.ReplicaFacts.Obstacle;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /** The episodes of {@link GroupEpisodes} in which work fails. Each checks what users are promised for it. */
@@ -78,12 +79,17 @@ final class FailureEpisodes {
     void endProcesses() {
         Block first = pods.any(group.blocks());
         List<Long> deathMillis = new ArrayList<>();
+        var crashedVersions = new TreeSet<String>();
         group.work = block -> {
             if (block.shard == first.shard) {
                 block.replica.after(1_000, () -> {
                     if (block.relies() && deathMillis.size() < DEATHS) {
                         deathMillis.add(pods.nowMillis());
-                        checkPause(deathMillis);
+                        // A version that has not crashed tries the shard at once.
+                        if (deathMillis.size() > 2
+                                && !crashedVersions.add(block.pod().standing.version())) {
+                            checkPause(deathMillis);
+                        }
                         group.kill(block.pod());
                         episodes.start();
                     }
