@@ -155,10 +155,16 @@ public final class GroupStatus {
         ReplicaRow target = shard.target();
         boolean isRecovered = shard.isRecovered && (target == null || !target.failed.get(number));
         return new OfShard(state(number), shard.failures, shard.crashes,
-                shard.failures > 0 || shard.crashes > 0 ? nameOf(shard.failedAt) : "", shard.error,
+                shard.failures > 0 || shard.crashes > 0 ? nameOf(shard.failedAt) : "", errorOf(shard),
                 isRecovered, nameOf(target), shard.host != null,
                 shard.isWaiting && !shard.isPaused ? 1_000 * Math.ceilDiv(shard.dueMillis, 1_000) : 0,
                 isReserved && shard.home != null ? shard.home.reservedMillis : 0);
+    }
+
+    private static String errorOf(ShardRow shard) {
+        return shard.failures > 0 && shard.error.isEmpty()
+                ? "see the log of the replica; the plan keeps only some of the errors"
+                : shard.error;
     }
 
     private static String nameOf(@Nullable ReplicaRow row) {
@@ -181,7 +187,7 @@ public final class GroupStatus {
         String error = failed.get(row.failedShard) && !row.error.isEmpty()
                 ? "shard " + row.failedShard + ": " + row.error
                 : own.stream().filter(shard -> failed.get(shard.number)).findFirst()
-                        .map(shard -> "shard " + shard.number + ": " + shard.error).orElse("");
+                        .map(shard -> "shard " + shard.number + ": " + errorOf(shard)).orElse("");
         boolean awaitsTrial = row.isInDoubt() && own.stream().noneMatch(shard -> shard.host != null);
         return new OfReplica(failed, recovered, error, hindrance(row),
                 own.stream().mapToInt(shard -> shard.crashes).max().orElse(0),

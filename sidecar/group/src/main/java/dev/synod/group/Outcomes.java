@@ -1,8 +1,10 @@
 package dev.synod.group;
 
 import dev.synod.group.ReplicaRow.Fault;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a shard that fails at one replica works at another, the first one is in doubt.
  *   <li>A doubt ends when a shard that has failed at the replica works there. If no such shard works
  *   elsewhere, any shard will do.
+ *   <li>If a shard works after it has failed in another version, the plan remembers where it works.
  * </ol>
  */
 final class Outcomes {
@@ -48,8 +51,8 @@ final class Outcomes {
             boolean isBlamed = lastMillis - shard.sinceMillis <= TOGETHER_MILLIS;
             boolean isSpared = isSpared(shard, replica);
             wasTrial |= isBlamed && isSpared;
-            if (isBlamed) {
-                replica.failed.set(shard.number);
+            if (isBlamed && (isSpared || shard.hasTrouble() || replica.faults > 0)) {
+                replica.failed.set(shard.number); // a first death may have any cause
             }
             if (isBlamed && !isSpared) {
                 shard.crashes++;
@@ -74,6 +77,7 @@ final class Outcomes {
     void follow() {
         var rows = new TreeMap<String, ReplicaRow>();
         plan.replicas.forEach(row -> rows.put(row.id, row));
+        forgetGoneVersions();
         for (ShardRow shard : plan.shards) {
             ReplicaRow owner = shard.holder == null ? null : rows.get(shard.holder.id());
             if (owner == null) {
@@ -87,14 +91,24 @@ final class Outcomes {
                 ended(shard, target);
             }
         }
+        var failed = new BitSet();
+        plan.replicas.forEach(row -> failed.or(row.failed));
         for (ShardRow shard : plan.shards) {
             if (shard.owner != null && shard.runsAt(shard.owner)) {
-                running(shard, shard.owner);
+                running(shard, shard.owner, failed.get(shard.number));
             }
         }
         round.rankReplicas();
         plan.shards.forEach(this::endTrial);
         plan.replicas.forEach(this::forgetFailures);
+    }
+
+    private void forgetGoneVersions() {
+        var versions = new TreeSet<Integer>();
+        plan.replicas.stream().filter(row -> !row.isLeaving).forEach(row -> versions.add(row.version));
+        plan.shards.stream()
+                .filter(shard -> shard.goodVersion != null && !versions.contains(shard.goodVersion))
+                .forEach(shard -> shard.goodVersion = null);
     }
 
     /** The plan follows the locks: a replica that has got a shard keeps it, whatever was planned. */
@@ -141,11 +155,12 @@ final class Outcomes {
         round.setHost(shard, null);
     }
 
-    private void running(ShardRow shard, ReplicaRow owner) {
+    private void running(ShardRow shard, ReplicaRow owner, boolean hasFailed) {
         if (owner.faults > 0 && round.hasRun(shard, owner.proofMillis)) {
             excuse(owner, shard);
         }
-        boolean isNews = shard.hasTrouble() || shard.host != null || owner.failed.get(shard.number);
+        boolean isNews = shard.hasTrouble() || shard.host != null || hasFailed
+                || shard.isInQuestionFor(owner.version);
         if (isNews && round.works(shard)) {
             succeeded(shard, owner);
         }
@@ -164,6 +179,12 @@ final class Outcomes {
         if (shard.hasTrouble() && shard.crashes == 0 && last != null && last.takesShards() && !last.isReady()
                 && shard.sinceMillis - shard.endedMillis < Timing.millis(Timing.PROOF_NANOS)) {
             doubt(last, shard, replica);
+        }
+        if (plan.replicas.stream()
+                .anyMatch(row -> row.failed.get(shard.number) && row.version != replica.version)) {
+            shard.goodVersion = replica.version;
+        } else if (shard.isInQuestionFor(replica.version)) {
+            shard.goodVersion = null;
         }
         shard.crashes = 0;
         shard.isRecovered = shard.failures > 0;

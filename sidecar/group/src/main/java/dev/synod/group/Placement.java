@@ -79,6 +79,7 @@ final class Placement {
     private void takeBack() {
         int[] roomByRank = new int[ReplicaRow.NO_RANK];
         round.takers.forEach(replica -> roomByRank[replica.rank()] += Math.max(0, replica.room()));
+        boolean lacksRoom = shards.stream().anyMatch(shard -> shard.target() == null && !shard.isPaused);
         for (ShardRow shard : shards.reversed()) {
             if (shard.host != null && shard.host.room() < 0 && !shard.runsAt(shard.host)) {
                 round.setHost(shard, null);
@@ -94,7 +95,7 @@ final class Placement {
             if (better < home.rank() && !shard.isReserved() && !hasLastAttempt(shard, home)) {
                 roomByRank[better]--;
                 round.setHome(shard, null);
-            } else if (home.room() < 0) {
+            } else if (home.room() < 0 || shard.isPaused && lacksRoom && home.room() == 0) {
                 round.setHome(shard, null);
             }
         }

@@ -34,6 +34,7 @@ final class PlanCodec {
     private static final int WAITING = 4;
     private static final int RECOVERED = 8;
     private static final int HAS_HISTORY = 16;
+    private static final int HAS_GOOD_VERSION = 32;
     private static final int LEAVING = 1;
     private static final int HAD_SHARE = 2;
     private static final int PROBED = 4;
@@ -131,11 +132,14 @@ final class PlanCodec {
             boolean hasHistory = row.ends > 0 || row.failures > 0 || row.crashes > 0 || row.isWaiting;
             number(bytes, (row.isAssigned ? ASSIGNED : 0) | (row.isPaused ? PAUSED : 0)
                     | (row.isWaiting ? WAITING : 0) | (row.isRecovered ? RECOVERED : 0)
-                    | (hasHistory ? HAS_HISTORY : 0));
+                    | (hasHistory ? HAS_HISTORY : 0) | (row.goodVersion == null ? 0 : HAS_GOOD_VERSION));
             replica(bytes, row.home);
             replica(bytes, row.host);
             replica(bytes, row.owner);
             time(bytes, row.sinceMillis);
+            if (row.goodVersion != null) {
+                bytes.writeInt(row.goodVersion);
+            }
             if (hasHistory) {
                 time(bytes, row.endedMillis);
                 time(bytes, row.isWaiting ? row.dueMillis : 0);
@@ -242,6 +246,7 @@ final class PlanCodec {
             ReplicaRow host = replica();
             ReplicaRow owner = replica();
             long sinceMillis = time();
+            Integer goodVersion = (flags & HAS_GOOD_VERSION) == 0 ? null : in.readInt();
             for (ShardRow row : equal) {
                 row.isAssigned = (flags & ASSIGNED) != 0;
                 row.isPaused = (flags & PAUSED) != 0;
@@ -251,6 +256,7 @@ final class PlanCodec {
                 row.host = host;
                 row.owner = owner;
                 row.sinceMillis = sinceMillis;
+                row.goodVersion = goodVersion;
             }
             if ((flags & HAS_HISTORY) != 0) {
                 readHistory(equal);

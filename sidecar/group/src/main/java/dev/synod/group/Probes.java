@@ -17,7 +17,9 @@ import java.util.function.Predicate;
  *   get other shards, and the last one also gets all that no pod of its version has tried. So Kubernetes
  *   keeps an old pod until each shard has worked in the new version.
  *   <li>Otherwise it gets an even share from those that have the most.
- *   <li>A shard that is paused or stuck, or also fails in the other pods, is excused.
+ *   <li>It also gets each shard that has worked in another version after a failure in a third one, or in
+ *   its own.
+ *   <li>A shard that is paused or stuck is excused. So is any other that also keeps failing in the other pods.
  *   If no pod is ready, any shard will do, unless one has already failed in its probe.
  * </ol>
  */
@@ -37,7 +39,8 @@ final class Probes {
 
     void choose() {
         round.plan.replicas.stream().filter(row -> !isProbed(row)).forEach(row -> row.probed = null);
-        if (round.takers.stream().mapToInt(row -> row.version).distinct().count() == 1) {
+        if (round.plan.replicas.stream().filter(row -> !row.isLeaving).mapToInt(row -> row.version).distinct()
+                .count() == 1) {
             round.takers.forEach(row -> row.replaces = 0);
         }
         List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
@@ -59,10 +62,11 @@ final class Probes {
     /** A version that is known to break a shard must not pass while the last old pod is being replaced. */
     private BitSet stillFailing(ReplicaRow pod) {
         var failing = new BitSet();
-        if (pod.probed != null) {
-            pod.probed.stream().filter(shard -> pod.failed.get(shard) && !shards.get(shard).isPaused)
-                    .forEach(failing::set);
-        }
+        pod.failed.stream().mapToObj(shards::get).filter(shard -> !shard.isPaused)
+                .filter(shard -> pod.probed != null && pod.probed.get(shard.number)
+                        || shard.isInQuestionFor(pod.version)
+                        || pod.replaces > 0 && !keepsFailingElsewhere(shard, pod, true))
+                .forEach(shard -> failing.set(shard.number));
         return failing;
     }
 
@@ -116,15 +120,14 @@ final class Probes {
     private BitSet probedAt(ReplicaRow pod, List<ReplicaRow> old) {
         List<ReplicaRow> alike = alike(pod);
         BitSet tried = triedBy(alike);
-        boolean isLast = !old.isEmpty() && pod.replaces > 0
-                && (old.size() == 1 || alike.size() >= pod.replaces)
+        boolean isLast = pod.replaces > 0 && (old.size() <= 1 || alike.size() >= pod.replaces)
                 && alike.stream().noneMatch(row -> row.awaitsProbe() && row.joinRevision > pod.joinRevision);
         Predicate<ShardRow> isUntried = shard -> !tried.get(shard.number) && !shard.isReserved()
                 && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version);
         var probed = new BitSet();
         shards.stream().filter(shard -> pod.share.get(shard.number) || pod.failed.get(shard.number)
-                || isLast && isUntried.test(shard))
-                .filter(shard -> !isExcused(shard, pod, !old.isEmpty()))
+                || shard.isInQuestionFor(pod.version) || isLast && isUntried.test(shard))
+                .filter(shard -> !isExcused(shard, pod, pod.replaces > 0 || !old.isEmpty()))
                 .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.goesTo(pod))
                         .thenComparing(shard -> !pod.share.get(shard.number)))
                 .limit(pod.capacity()).forEach(shard -> probed.set(shard.number));
@@ -174,12 +177,16 @@ final class Probes {
         if (shard.isPaused || shard.isStuck()) {
             return true;
         }
-        if (!shard.hasTrouble()) {
+        if (!shard.hasTrouble() || shard.isInQuestionFor(pod.version)) {
             return false;
         }
         boolean hasNoOtherPlace = (shard.home == null || shard.home.equals(pod)) && shard.host == null
                 && round.takers.stream().noneMatch(row -> row.isReady() && row.room() > 0);
-        return hasNoOtherPlace || round.failuresOf(shard).stream()
+        return hasNoOtherPlace || keepsFailingElsewhere(shard, pod, hasOld);
+    }
+
+    private boolean keepsFailingElsewhere(ShardRow shard, ReplicaRow pod, boolean hasOld) {
+        return shard.keepsFailing() && round.failuresOf(shard).stream()
                 .anyMatch(row -> hasOld ? row.version != pod.version : !row.equals(pod));
     }
 }

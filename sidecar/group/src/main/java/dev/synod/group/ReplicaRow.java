@@ -169,7 +169,7 @@ final class ReplicaRow {
         proofMillis = 0;
     }
 
-    /** Takes over what has gone wrong at an earlier process of the same pod. */
+    /** Takes over what has been tried, and what has gone wrong, at an earlier process of the same pod. */
     void inherit(ReplicaRow earlier) {
         if (earlier.faults > faults) {
             faults = earlier.faults;
@@ -183,6 +183,10 @@ final class ReplicaRow {
             failedShard = earlier.failedShard;
             error = earlier.error;
         }
+        share.or(earlier.share);
+        replaces = Math.max(replaces, earlier.replaces);
+        earlier.share.clear();
+        earlier.replaces = 0;
         failed.or(earlier.failed);
         earlier.failed.clear();
         earlier.failedMillis = 0;

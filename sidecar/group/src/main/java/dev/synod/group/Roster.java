@@ -95,7 +95,6 @@ final class Roster {
     private void gone(ReplicaRow row) {
         row.goneMillis = round.nowMillis;
         row.probed = null;
-        row.share.clear();
         if (!row.isLeaving) {
             int faults = row.faults;
             outcomes.died(row);
@@ -173,10 +172,17 @@ final class Roster {
         }
     }
 
+    /** A container that restarts beside another version must not look like the end of its own. */
+    private boolean mayReturnToRollout(ReplicaRow row) {
+        return !row.isLeaving && round.takers.stream().anyMatch(other -> other.version != row.version)
+                && round.takers.stream().noneMatch(other -> other.identity.equals(row.identity))
+                && !round.hasPassed(row.goneMillis + MEMORY_MILLIS);
+    }
+
     /** Keeps the newest of those that have gone and left something to remember. Reservations come first. */
     private void forgetGone() {
         plan.replicas.removeIf(row -> row.replica == null && row.reservedMillis == 0 && row.faults == 0
-                && row.failed.isEmpty());
+                && row.failed.isEmpty() && !mayReturnToRollout(row));
         List<ReplicaRow> excess = plan.replicas.stream().filter(row -> row.replica == null)
                 .sorted(Comparator.<ReplicaRow, Boolean>comparing(row -> row.reservedMillis == 0)
                         .thenComparingLong(row -> -row.goneMillis))

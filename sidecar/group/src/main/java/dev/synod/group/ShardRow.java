@@ -4,6 +4,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One shard in a {@link Plan}. */
 final class ShardRow {
+    private static final int FAILURES_MIN = 3;
+
     final int number;
     /** The replica for whose share it counts. If that replica has gone, the shard is reserved for it. */
     @Nullable ReplicaRow home;
@@ -31,6 +33,8 @@ final class ShardRow {
     boolean isRecovered;
     @Nullable ReplicaRow failedAt;
     String error = "";
+    /** The version in which it has worked after it had failed in another one; null if there is none. */
+    @Nullable Integer goodVersion;
 
     /** Not stored: the participants that hold its lock, and that are the first in its queue. */
     @Nullable Replica holder;
@@ -67,6 +71,16 @@ final class ShardRow {
     /** Whether its work has failed or crashed, and has not succeeded since. */
     boolean hasTrouble() {
         return failures > 0 && !isRecovered || crashes > 0;
+    }
+
+    /** Whether its failures are more than an accident. Work that fails after a timeout needs fewer. */
+    boolean keepsFailing() {
+        return isCrashing() || failures >= (Backoffs.isSlow(ranSeconds) ? FAILURES_MIN - 1 : FAILURES_MIN);
+    }
+
+    /** Whether a pod of this version must show that it can run the shard. */
+    boolean isInQuestionFor(int version) {
+        return goodVersion != null && goodVersion != version;
     }
 
     boolean isCrashing() {

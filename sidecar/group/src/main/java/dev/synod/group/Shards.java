@@ -37,7 +37,7 @@ final class Shards {
         READY,
         RUNNING,
         SIGNALLED,
-        /** The block has ended by itself. The lock stays until the plan has counted that. */
+        /** The block has ended by itself. The lock stays until the plan has counted that, if it does. */
         ENDED,
         RELEASING
     }
@@ -199,7 +199,8 @@ final class Shards {
                 case SIGNALLED -> reportIfStuck(shard);
                 case ENDED -> {
                     if (!wishes.isAssigned(shard.number)
-                            || wishes.reasonToGo(shard.number, shard.lock.token()) != null) {
+                            || wishes.reasonToGo(shard.number, shard.lock.token()) != null
+                            || alarm.hasPassed(shard.sinceNanos + Timing.STUCK_NANOS)) {
                         release(shard);
                     }
                 }

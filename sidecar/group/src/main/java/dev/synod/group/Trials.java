@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 final class Trials {
-    private static final int FAILURES_MIN = 3;
     /** A replica keeps the shard of its own trial for this time, even if another one needs it too. */
     private static final long TURN_MILLIS = 60_000;
 
@@ -44,7 +43,7 @@ final class Trials {
                 .filter(row -> row.followsPlan() && !row.is(ReplicaState.STARTING) && row.capacity() > 0)
                 .toList();
         List<ReplicaRow> onTrial = hosts.stream().filter(Trials::needsTrial).toList();
-        List<ShardRow> failing = shards.stream().filter(Trials::keepsFailing).toList();
+        List<ShardRow> failing = shards.stream().filter(Trials::needsOtherPlace).toList();
         if (onTrial.isEmpty() && failing.isEmpty()) {
             return;
         }
@@ -90,7 +89,8 @@ final class Trials {
             lendOne(replica, shards);
         } else if (probed != null && own.stream().anyMatch(shard -> hasWorkedAt(shard, replica))) {
             probed.stream().mapToObj(shards::get).filter(shard -> isAvailable(shard, replica))
-                    .filter(shard -> !shard.hasTrouble() || replica.equals(shard.home))
+                    .filter(shard -> !shard.hasTrouble() || replica.equals(shard.home)
+                            || shard.goodVersion != null && round.isNewVersionFor(shard, replica))
                     .forEach(shard -> lend(shard, replica));
         }
     }
@@ -186,12 +186,9 @@ final class Trials {
 
     // ---- shards -------------------------------------------------------------------------------------------
 
-    /** Work that fails only after a timeout has no time for a third attempt. */
-    private static boolean keepsFailing(ShardRow shard) {
-        boolean isSlow = Backoffs.isSlow(shard.ranSeconds);
+    private static boolean needsOtherPlace(ShardRow shard) {
         return shard.isWaiting && !shard.isPaused && shard.home != null && shard.home.takesShards()
-                && (shard.isCrashing() || shard.failures >= (isSlow ? FAILURES_MIN - 1 : FAILURES_MIN)
-                        && shard.home.failed.get(shard.number));
+                && shard.keepsFailing() && (shard.isCrashing() || shard.home.failed.get(shard.number));
     }
 
     private void tryShard(ShardRow shard, List<ReplicaRow> hosts) {

@@ -4,6 +4,7 @@ import dev.synod.claim.PodStanding;
 import dev.synod.group.Combination.Option;
 import dev.synod.group.Combination.Probe;
 import java.util.BitSet;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +65,11 @@ final class KubePod {
 
     boolean isAvailable() {
         return isReady && now - readyAt >= (combination.has(Option.MIN_READY_SECONDS) ? 5 : 0);
+    }
+
+    /** Whether it has been ready for so long that its agent has read that. */
+    boolean isKnownAsReady() {
+        return isReady && now - readyAt >= 2;
     }
 
     /** Whether the kubelet has made its application wait for minutes before the last restart. */
@@ -140,6 +146,11 @@ final class KubePod {
         if (process != null && !isFrozen) {
             process.claim.leave();
         }
+    }
+
+    /** The block of one of its shards ends with an error. */
+    void fail(int shard) {
+        Objects.requireNonNull(process).end(shard, new BlockEnd.Failed("broken"));
     }
 
     void delete() {

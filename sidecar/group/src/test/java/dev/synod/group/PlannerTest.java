@@ -186,6 +186,40 @@ final class PlannerTest {
     }
 
     @Test
+    void aShardWhoseErrorThePlanHasNoRoomForSaysWhereToFindIt() {
+        Pod pod = fleet.settled(1, 32).getFirst();
+
+        IntStream.range(0, 32).forEach(shard -> pod.end(shard, new BlockEnd.Failed("no table " + shard)));
+        fleet.pass(0.5);
+
+        assertThat(IntStream.range(0, 32)).allSatisfy(shard -> assertThat(fleet.status().of(shard).error())
+                .matches("no table " + shard + "|see the log of the replica.*"));
+    }
+
+    @Test
+    void aPausedShardLeavesItsRoomToAnotherOne() {
+        Pod pod = fleet.join("a", new GroupSettings(1_024, 1, Bytes.EMPTY, new BitSet()));
+        fleet.pass(20);
+
+        fleet.control(Action.PAUSE, 0);
+        fleet.pass(5);
+
+        assertThat(pod.blocks).containsOnlyKeys(1);
+    }
+
+    @Test
+    void aBlockThatEndsAtAReplicaWithoutViewsStartsAgain() {
+        Pod blind = fleet.settled(2, 4).getFirst();
+        blind.loseWatch();
+        fleet.pass(20);
+
+        blind.end(blind.blocks.firstKey(), new BlockEnd.Returned());
+        fleet.pass(30);
+
+        assertThat(fleet.running()).isEqualTo(4);
+    }
+
+    @Test
     void aGroupWhoseReplicasHaveAllDiedIsShownForFifteenMinutes() {
         fleet.settled(2, 24).forEach(Pod::die);
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -63,6 +64,8 @@ final class Promises {
     /** For each shard, the seconds of the calm in which it did not run, although it could. */
     private final int[] missed;
     private final int[] silent;
+    /** The pods that have started a shard, also those that are gone. */
+    private final Set<KubePod> everStarted = new HashSet<>();
     private final List<Presence> present = new ArrayList<>();
     private final List<Absence> absences = new ArrayList<>();
     /** The starts of good shards since the event, and since the beginning of the calm. */
@@ -226,6 +229,7 @@ final class Promises {
     }
 
     void started(KubePod pod, int shard) {
+        everStarted.add(pod);
         if (!isGood(shard)) {
             calmStartsOfBadShard++;
             return;
@@ -238,16 +242,19 @@ final class Promises {
                 if (hasFailedOutside(absence.of.pod, shard)) {
                     excuses.add(Limit.LOAN);
                 } else {
-                    misplaced(absence, pod.name + " has started shard " + shard,
-                            !pod.isReady && pod.shards().size() == 1);
+                    misplaced(absence, pod.name + " has started shard " + shard, isOnTrial(pod));
                 }
                 absence.of.shards.remove(shard);
             }
         }
     }
 
+    private static boolean isOnTrial(KubePod pod) {
+        return !pod.isReady && pod.shards().size() == 1;
+    }
+
     private boolean hasFailedOutside(KubePod pod, int shard) {
-        return pods().stream().anyMatch(other -> !other.equals(pod) && other.failed.get(shard));
+        return everStarted.stream().anyMatch(other -> !other.equals(pod) && other.failed.get(shard));
     }
 
     private void misplaced(Absence absence, String what, boolean isForTrial) {
@@ -268,15 +275,17 @@ final class Promises {
         for (Presence before : present) {
             if (!live.contains(before.pod) || !before.process.equals(before.pod.process)) {
                 absences.add(new Absence(before, story.now));
+                // These trials have begun in the same second.
+                live.stream().filter(Promises::isOnTrial).filter(pod -> before.shards.removeAll(pod.shards()))
+                        .forEach(_ -> excuses.add(Limit.TRIAL));
             }
         }
         present.clear();
         for (KubePod pod : live) {
-            if (pod.isReady && pod.process != null
+            if (pod.isKnownAsReady() && pod.process != null
                     && absences.stream().noneMatch(absence -> absence.of.pod.name.equals(pod.name))) {
                 var shards = new TreeSet<>(pod.shards());
-                shards.removeIf(shard -> !isGood(shard) || isAskedFor(shard)
-                        || story.fleet.status().of(shard).isTrial());
+                shards.removeIf(shard -> !isGood(shard) || isAskedFor(shard));
                 present.add(new Presence(pod, pod.process, shards));
             }
         }
@@ -306,9 +315,8 @@ final class Promises {
                 && combination.event() != Event.ISOLATION;
         if (isComparable && !shards.equals(absence.of.shards)) {
             misplaced(absence, "it has returned to " + shards, absence.of.shards.isEmpty()
-                    || absence.of.shards.stream().anyMatch(shard -> story.fleet.status().of(shard).isTrial())
-                    || pods().stream().anyMatch(other -> !other.equals(pod) && !other.isAvailable()
-                            && !other.shards().isEmpty()));
+                    || pods().stream()
+                            .anyMatch(other -> !other.isKnownAsReady() && !other.shards().isEmpty()));
         }
     }
 
@@ -400,7 +408,8 @@ final class Promises {
                             && !status.of(replica).hindrance().isEmpty()));
             case RESHARDING, WAITING, PAUSED -> false;
             case FAILING ->
-                    !row.error().isEmpty() && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
+                    row.error().equals("broken")
+                            && (!row.isRecovered() || row.failures() == 1 || row.isTrial());
             case CRASHING -> row.crashes() > 0;
             case STUCK -> true;
             case STARTING -> row.reservedMillis() != 0
