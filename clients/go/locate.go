@@ -187,7 +187,7 @@ func (l *locator) timeout(s search) *Error {
 		reason, why = "NO_QUORUM", "no quorum has confirmed the owners: "+l.obstacle.Message
 	case l.view == nil:
 		reason, why = "NO_QUORUM", "no quorum has confirmed the owners; wait longer, and check the sidecar"
-	case l.view.Shards == 0:
+	case !slices.ContainsFunc(l.view.Replicas, func(r Replica) bool { return r.ShardCount != 0 && !r.Leaving }):
 		why = "the group has no replica with shards; check its name and namespace, and that a replica calls Run"
 	default:
 		if _, exists := l.view.OwnerOf(s.key); exists {

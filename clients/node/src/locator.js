@@ -166,7 +166,7 @@ export class Locator {
       const message = `${start}: no quorum has confirmed the owners. ${cause?.message ?? "Wait longer, and check the sidecar."}`;
       return new LocateTimeout(message, "NO_QUORUM", { unavailable: true, cause });
     }
-    if (!this.#view.shards) {
+    if (!this.#view.replicas.some((replica) => replica.shardCount && !replica.leaving)) {
       return new LocateTimeout(`${start}: the group has no replica with shards. Check its name and namespace, and that a replica calls run().`, "NO_OWNER");
     }
     const isOwn = this.#view.owner(checksum % this.#view.shards);

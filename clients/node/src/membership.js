@@ -71,11 +71,6 @@ export class Membership {
    * @type {Map<number, Shard>}
    */
   #running = new Map();
-  /**
-   * The shards that requests have got. A request may outlast the work, so the end of the work is a signal.
-   * @type {WeakSet<Shard>}
-   */
-  #located = new WeakSet();
   #hasJoined = false;
   #leaving = false;
   #logged = "";
@@ -114,9 +109,7 @@ export class Membership {
    */
   serving(checksum) {
     const shard = this.#running.get(checksum % this.#spec.shards);
-    if (!shard?.held || shard.signal.aborted) return undefined;
-    this.#located.add(shard);
-    return shard;
+    return shard?.held && !shard.signal.aborted ? shard : undefined;
   }
 
   get #isOver() {
@@ -221,9 +214,8 @@ export class Membership {
       if (!wasStopped && claim.outcome !== "NOT_STARTED") this.#claims.settings.log(text);
     }
     claim.drop();
-    if (this.#located.has(shard)) {
-      claim.lost.abort(new LockLost(`${claim.title} was released, because its work has ended.`, "LOCK_NOT_HELD"));
-    }
+    // A request, or a promise that nobody awaits, may outlast the work.
+    claim.lost.abort(new LockLost(`${claim.title} was released, because its work has ended.`, "LOCK_NOT_HELD"));
     const wasLost = claim.error && claim.error.reason !== "WORK_FAILED";
     if (!wasLost && this.#previous.get(shard.number) === claim) this.#previous.delete(shard.number);
     this.#blocks.delete(claim);

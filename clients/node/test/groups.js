@@ -265,6 +265,19 @@ test("work cannot release its shard, and so hide its failure", async (t) => {
   await client.close();
 });
 
+test("work that nobody awaits gets the signal when its block returns", async (t) => {
+  const { client, group, admit, give, take } = await startGroupScript(t);
+  let leftBehind;
+  void group.run((shard) => {
+    leftBehind = signalOf(shard);
+  });
+  await admit();
+  await give(3);
+  assert.equal((await take("drop")).outcome, "JOB_OUTCOME_SUCCEEDED");
+  await leftBehind;
+  await client.close();
+});
+
 test("a replica joins again with the shards that it has lost", async (t) => {
   const { client, group, admit, give, end, take } = await startGroupScript(t);
   void group.run((shard) => (shard.number === 1 ? Promise.reject(new Error("no paper")) : signalOf(shard)));

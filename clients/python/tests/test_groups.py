@@ -110,6 +110,16 @@ def test_a_failed_block_starts_again_and_harms_no_other(connect, caplog):
 
 
 @everywhere
+def test_work_that_outlasts_its_block_gets_the_signal(connect):
+    shards = []
+
+    connect("a").group("orders", shards=1).each(shards.append)
+
+    until(lambda: shards)
+    assert shards[0].lost.wait(PATIENCE)
+
+
+@everywhere
 def test_replicas_get_their_shards_again_after_an_outage(connect, caplog):
     proxy = Proxy()
     consumers = [Consumer(connect(name, endpoint=proxy.endpoint), 8) for name in "ab"]

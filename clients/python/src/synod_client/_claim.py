@@ -72,7 +72,6 @@ class Claim:
         self.asked = False  # in any session
         self.reported = self.reported_busy = self.watched = False
         self.dropped = False  # the drop was sent, or the cluster has taken the grant away
-        self.located = False  # a request has got this shard, and may outlast its block
         self.moving = False  # the work of a shard must end, but its hold stays valid
         self.freed = False  # the sidecar confirmed the end, or is not expected to
 

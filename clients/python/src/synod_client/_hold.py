@@ -69,7 +69,8 @@ class _Lost(threading.Event):
 
     def _signal(self) -> str:
         claim = self._claim
-        is_over = isinstance(claim.error, LockLost) or (claim.located and claim.ended)
+        # A request or a thread may outlast the block of a shard.
+        is_over = isinstance(claim.error, LockLost) or (claim.place is not None and claim.ended)
         return "loss" if is_over else "move" if claim.moving else ""
 
     def is_set(self) -> bool:

@@ -188,7 +188,8 @@ class Locator:
                 kept[number] = owner._moved
             elif owner:
                 owner._moved.has_moved = True
-        owners: list[Owner | None] = [None] * view.shards
+        has_workers = any(each.shards or (each.shard_count and not each.leaving) for each in view.replicas)
+        owners: list[Owner | None] = [None] * (view.shards if has_workers else 0)
         for number, replica in view.owners.items():
             if number < view.shards:
                 owners[number] = Owner(replica, kept.get(number) or _Moved(trust, self.changes))

@@ -24,7 +24,7 @@ _PAUSE_SECONDS = 1
 
 
 class Shard(Hold):
-    """One shard of a group. `lost` is also set when it must move, and when the block of a located shard has ended.
+    """One shard of a group. `lost` is also set when it must move, and when its block has ended.
 
     A shard that moves stays held until the block ends.
     """
@@ -163,10 +163,7 @@ class Membership:
     def serving(self, checksum: int) -> Shard | None:
         """Returns the shard of a key if its block runs here, and has no signal."""
         shard = self._latest.get(checksum % (self._request["group"]["shards"] or 1))
-        if not (shard and shard._has_begun):
-            return None
-        shard._claim.located = True  # before the check, so that an end after it gives the signal
-        return shard if not shard._claim.moving and shard.held else None
+        return shard if shard and shard._has_begun and not shard._claim.moving and shard.held else None
 
     def _offer(self, shard: Shard) -> None:
         shard._has_begun = True

@@ -149,7 +149,7 @@ final class Locator {
             return new LocateTimeoutException(Kind.NO_QUORUM, group, "no quorum has confirmed the owners; "
                     + (cause == null ? "wait longer, and check the sidecar" : cause.getMessage()), cause);
         }
-        if (known.shards() == 0) {
+        if (known.replicas().stream().allMatch(replica -> replica.shardCount() == 0 || replica.leaving())) {
             return new LocateTimeoutException(Kind.NO_OWNER, group, """
                     the group has no replica with shards; check its name and namespace, and that a replica \
                     calls start""", null);

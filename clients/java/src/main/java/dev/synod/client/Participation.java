@@ -80,7 +80,7 @@ final class Participation {
     /** Returns the shard of a key if its task runs here, and has no signal. */
     Optional<Shard> serving(String key) {
         int number = GroupView.shardOf(key, Math.max(1, request.getGroup().getShards()));
-        return Optional.ofNullable(offered.get(number)).filter(Shard::locate);
+        return Optional.ofNullable(offered.get(number)).filter(Shard::isServing);
     }
 
     /** Whether the current thread works for a shard, for which it must not wait. */

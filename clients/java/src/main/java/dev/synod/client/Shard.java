@@ -25,7 +25,6 @@ public final class Shard implements Location {
 
     private final String group;
     private final StreamHold hold;
-    private volatile boolean isLocated;
     private final HoldResponse.Granted grant;
     /** Changes together with an interrupt, so that a task which has seen a move is not interrupted later. */
     private @Nullable Loss signal;
@@ -167,9 +166,8 @@ public final class Shard implements Location {
         }
     }
 
-    /** Returns whether requests may use this shard. If so, the end of its task becomes a signal. */
-    boolean locate() {
-        isLocated = true; // before the check, so that an end after it sees this
+    /** Returns whether requests may use this shard. */
+    boolean isServing() {
         return !isMoving() && isHeld();
     }
 
@@ -187,9 +185,7 @@ public final class Shard implements Location {
             }
         }
         hold.end(isHeld() ? JobOutcome.JOB_OUTCOME_SUCCEEDED : JobOutcome.JOB_OUTCOME_LOST);
-        if (isLocated) {
-            hold.giveNotice(ENDED); // a request may outlast the task
-        }
+        hold.giveNotice(ENDED); // a request or a thread may outlast the task
     }
 
     private void fail(Throwable thrown) {

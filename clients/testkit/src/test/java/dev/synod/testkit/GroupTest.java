@@ -232,6 +232,15 @@ final class GroupTest {
     }
 
     @Test
+    void workThatOutlastsItsTaskGetsTheSignal() throws InterruptedException {
+        List<Shard> started = new CopyOnWriteArrayList<>();
+        orders(connect("a"), 1).start(started::add);
+        until(() -> !started.isEmpty());
+
+        assertThat(started.getFirst().awaitSignal().kind()).isEqualTo(Loss.Kind.RELEASED);
+    }
+
+    @Test
     void aReplicaWithoutAConnectionStopsBeforeAnotherOneStarts() throws Exception {
         try (var proxy = new LinkProxy(Integer.parseInt(endpoint().split(":", -1)[1]))) {
             Replica first = orders(connect(builder("a").endpoint("127.0.0.1:" + proxy.port())), 4)
