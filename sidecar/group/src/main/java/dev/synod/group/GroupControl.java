@@ -69,9 +69,10 @@ public final class GroupControl {
         boolean changes = switch (action) {
             case PAUSE -> !row.isPaused;
             case RESUME -> row.isPaused;
-            case RETRY -> row.isWaiting && !row.isPaused;
+            case RETRY -> (row.isWaiting || row.isReserved() && row.host == null) && !row.isPaused;
         };
         if (changes) {
+            row.home = action == Action.RETRY && row.isReserved() ? null : row.home;
             row.isPaused = action == Action.PAUSE;
             row.isAssigned = false;
             row.dueMillis = Math.min(row.dueMillis, plan.writtenMillis);

@@ -145,7 +145,8 @@ final class Trials {
         if (shard.host == null && shard.isReserved()) {
             return target.equals(replica) || replica.asksForTrial();
         }
-        if (target.equals(replica)) {
+        // Two replicas at their limits could each wait for the shard that the other one still runs.
+        if (target.equals(replica) || shard.owner != null && !shard.owner.equals(target)) {
             return false;
         }
         long turnMillis = TURN_MILLIS + 1_000L * target.report().probeSeconds();
@@ -214,7 +215,8 @@ final class Trials {
                         ? round.isPreferred(row) && round.isNewVersionFor(shard, row)
                         : (mayRepeat || !row.failed.get(shard.number)) && wasWellDuring(shard, row))
                 .min(Comparator.<ReplicaRow, Boolean>comparing(row -> row.failed.get(shard.number))
-                        .thenComparingInt(ReplicaRow::rank).thenComparingLong(row -> row.failedMillis)
+                        .thenComparingInt(ReplicaRow::rank)
+                        .thenComparingLong(row -> row.failed.isEmpty() ? 0 : row.failedMillis)
                         .thenComparingInt(row -> row.homes))
                 .orElse(null);
     }

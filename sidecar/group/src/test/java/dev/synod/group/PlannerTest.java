@@ -106,6 +106,19 @@ final class PlannerTest {
     }
 
     @Test
+    void aRetryEndsTheWaitForAReplicaThatHasLeft() {
+        fleet.times = new ReplicaTimes(Timing.SETTLE_NANOS, Timing.STUCK_NANOS, 3_600);
+        fleet.settled(2, 4).getFirst().claim.leave();
+        fleet.pass(60);
+        assertThat(fleet.running()).isEqualTo(2);
+
+        fleet.control(Action.RETRY, null);
+        fleet.pass(1);
+
+        assertThat(fleet.running()).isEqualTo(4);
+    }
+
+    @Test
     void aRetryGivesAReplicaInDoubtItsTrial() {
         Pod broken = fleet.settled(3, 12).getFirst();
         broken.failing.set(0, 12);

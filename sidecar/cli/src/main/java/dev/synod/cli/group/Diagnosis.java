@@ -31,7 +31,7 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
             case SHARD_STATE_MOVING -> new Diagnosis(owners,
                     "the next owner waits until the work has ended on " + names(owners), "");
             case SHARD_STATE_STUCK -> new Diagnosis(owners,
-                    "the work on %s was asked to stop for a move, but still runs".formatted(names(owners)),
+                    "the work on %s was asked to stop for a move or a pause, but still runs".formatted(names(owners)),
                     "restart that pod, and change the application so that its work stops when asked");
             case SHARD_STATE_FAILING -> failing(group, set);
             case SHARD_STATE_CRASHING -> crashing(group, set, owners);
@@ -128,7 +128,9 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
                 ? new Diagnosis(starting,
                         "no owner: " + story(reserved,
                                 "reserved for a replica that has left and may return (return_within)"),
-                        "if this lasts, find the pod that is missing or not ready, with kubectl get pods")
+                        """
+                                if this lasts, find the pod that is missing or not ready, with kubectl get \
+                                pods; group retry ends the wait""")
                 : new Diagnosis(starting,
                         "no owner: %s just joined, and a new group waits 3 s for more replicas"
                                 .formatted(names(starting)),

@@ -97,8 +97,8 @@ abstract class GroupControl implements Callable<Integer> {
             description = {"End the backoff of one shard, or of all, so that the work starts now.",
                 "",
                 """
-                        This also ends the backoff of the replicas at which the work has failed. A paused \
-                        shard stays paused.""",
+                        This also ends the backoff of the replicas at which the work has failed, and the \
+                        wait for a replica that has left (return_within). A paused shard stays paused.""",
                 ""},
             footer = {"", "Examples:",
                 "  synodctl group retry orders --shard 7",

@@ -44,7 +44,7 @@ final class GroupViewsTest {
                 unclaimed    8       no owner, although web-1 should take more shards
                 failing      3       the work has failed on web-1 (shard 3: no paper), and is retried with a
                                      backoff of up to a minute
-                stuck        7       the work on web-0 was asked to stop for a move, but still runs
+                stuck        7       the work on web-0 was asked to stop for a move or a pause, but still runs
                 moving       6       the next owner waits until the work has ended on web-0
                 no-capacity  9-11    no owner: the limit max_shards is reached on web-0, web-1
 
