@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *   repeated because it can overtake a grant. The client needs no right to release them.
  *   <li>Keys that are left one TTL after their notice are deleted here, because the client does not keep
  *       track of a key that a plain put or a transaction has bound. Until then it may rely on the key. The
- *       key of a replica must outlast its shards.
+ *       key of a replica must outlast its shards. If the session has moved, its new member decides.
  *   <li>If anything else is left after one TTL, the session ends like that of a disconnected client: when
  *       its guarantee has run out. Until then this member refuses to attach it, because that would renew it.
  * </ol>
@@ -94,6 +94,8 @@ final class Revocations {
          */
         Map<Holding, Long> due = Map.of();
         boolean isDeleting;
+        /** Whether it was attached here since the last look, so that short visits do not save its keys. */
+        boolean hasReturned;
 
         Review(Attachment attachment, @Nullable Long lagDeadline) {
             this.lagDeadline = lagDeadline;
@@ -181,6 +183,7 @@ final class Revocations {
         Review running = reviews.get(attachment.session);
         if (running != null) {
             running.caller = attachment.caller;
+            running.hasReturned = true;
             return;
         }
         var review = new Review(attachment, lagDeadline);
@@ -219,7 +222,10 @@ final class Revocations {
         Map<Holding, Long> due = new HashMap<>();
         found.forEach(it -> due.put(it, review.due.getOrDefault(it, now)));
         review.due = due;
-        if (!review.isDeleting) {
+        Attachment attachment = attachments.find(review.session);
+        // At another member, the session may have the right, and gets no notice from this one.
+        if (!review.isDeleting && (attachment != null || review.hasReturned)) {
+            review.hasReturned = false;
             delete(review, found.stream().filter(Revocations::isDeletedHere)
                     .filter(it -> now - due.getOrDefault(it, now) >= review.ttlNanos).toList());
         }
@@ -231,7 +237,6 @@ final class Revocations {
         if (found.isEmpty()) {
             return;
         }
-        Attachment attachment = attachments.find(review.session);
         SessionStream stream = attachment == null ? null : attachment.stream();
         String denial = denial(review.caller, found.getFirst().kind(), found.getFirst().name());
         if (attachment == null || stream == null || denial == null) {
