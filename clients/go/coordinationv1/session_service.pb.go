@@ -1607,8 +1607,9 @@ func (x *AttachSessionResponse_ClaimLost) GetReason() string {
 }
 
 // The access rules no longer allow the client to have some of its locks, leaderships or bound keys. They stay valid
-// for now: stop their work, and then release or delete them, which needs no right. If any of them is left one TTL
-// after the first notice, the session is no longer renewed, and expires.
+// for now: stop their work, and then release or delete them, which needs no right. A key that is left one TTL after
+// its first notice is deleted, and the session continues. If a lock, a leadership or the key of a replica in a group
+// is left after that time, the session is no longer renewed, and expires.
 type AttachSessionResponse_Revoked struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The fencing token of each lock and leadership, and the mod_revision of each key.
