@@ -80,19 +80,14 @@ public final class BindingKeeper {
     }
 
     /**
-     * Whether a pod runs with the settings of an earlier binding with this name. A restored pod is older than
-     * its binding too, but has not started without its settings.
+     * Whether a pod has started, and so has read settings. Without the ConfigMap, a restored pod or the
+     * replacement of a deleted one cannot start.
      *
      * @param onlyUnknown whether only pods without {@link AgentPod#BOUND_TO} count
      */
-    public boolean hasEarlierPods(CoordinationBinding binding, boolean onlyUnknown) {
-        String created = binding.getMetadata().getCreationTimestamp();
-        return hasPods(binding, pod -> {
-            String since = pod.getMetadata().getCreationTimestamp();
-            return created != null && since != null && !Instant.parse(since).isAfter(Instant.parse(created))
-                    && hasStarted(pod.getStatus())
-                    && !(onlyUnknown && pod.getMetadata().getAnnotations().containsKey(BOUND_TO));
-        });
+    public boolean hasStartedPods(CoordinationBinding binding, boolean onlyUnknown) {
+        return hasPods(binding, pod -> hasStarted(pod.getStatus())
+                && !(onlyUnknown && pod.getMetadata().getAnnotations().containsKey(BOUND_TO)));
     }
 
     private static boolean hasStarted(@Nullable PodStatus status) {

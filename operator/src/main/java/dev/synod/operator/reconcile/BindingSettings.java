@@ -66,24 +66,21 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         return isSeparate() && !wanted.equals(DEFAULT) && cluster.grants(entry, DEFAULT);
     }
 
-    /** Whether the pods of a deleted binding may still work in another Synod namespace or cluster. */
+    /** Whether pods whose ConfigMap is gone may still work in another Synod namespace or cluster. */
     private boolean mayRunElsewhere(String wanted) {
         // The annotation of a pod does not say where its agent sends requests that name no Synod namespace.
         return keeper.hasPodsElsewhere(binding, wanted)
-                || keeper.hasEarlierPods(binding, !mayAlsoUseDefault(wanted));
+                || keeper.hasStartedPods(binding, !mayAlsoUseDefault(wanted));
     }
 
     private @Nullable Refusal ofChange(String wanted, ConfigMap settings) {
         CoordinationBindingStatus status = binding.getStatus();
         Agent served = status == null ? null : status.agent();
         String used = served == null ? keeper.storedNamespace(binding, settings) : served.synodNamespace();
-        // Deleting the ConfigMap does not end the wait.
-        boolean waits =
-                status != null && status.conditions().stream().anyMatch(it -> it.reason().equals(CHANGED));
         // After a deletion with --cascade=orphan, the ConfigMap is that of the previous binding.
         boolean isSame =
                 wanted.equals(used) && (served != null || !keeper.hasOtherCluster(binding, settings));
-        if (used == null ? !waits && !mayRunElsewhere(wanted) : isSame) {
+        if (used == null ? !mayRunElsewhere(wanted) : isSame) {
             return null;
         }
         // The cluster has lost its record of the team, or the binding is in a copy of its namespace. The team

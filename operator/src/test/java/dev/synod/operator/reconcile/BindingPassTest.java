@@ -205,6 +205,8 @@ final class BindingPassTest {
                 .containsEntry("SYNOD_NAMESPACE", "shared");
         api.has(SETTINGS_OF_BINDING, null);
         assertThat(reasonAfterPass(changed)).isEqualTo("NamespaceChanged");
+        assertThat(reasonAfterPass(cluster("", "0.11.0"))).isEqualTo("NotAllowed");
+        assertThat(reasonAfterPass(changed)).as("after another reason").isEqualTo("NamespaceChanged");
 
         hasPod("Succeeded");
         assertThat(reasonAfterPass(changed)).isEqualTo("Ready");
@@ -237,7 +239,7 @@ final class BindingPassTest {
             Running, bills, 60,  NamespaceChanged
             Pending, x,     60,  Ready
             Pending, '',    60,  Ready
-            Running, x,     -60, Ready
+            Running, x,     -60, NamespaceChanged
             """)
     void aRecreatedBindingWaitsForPodsWithUnknownNames(String phase, String rule, int age, String reason) {
         hasPod(phase);
@@ -245,7 +247,7 @@ final class BindingPassTest {
         CoordinationCluster cluster = rule.isEmpty() ? kept(SEPARATE) : withRuleFor(rule);
 
         assertThat(reasonAfterPass(cluster)).isEqualTo(reason);
-        hasPod("Succeeded");
+        hasPod("Pending"); // its workload has replaced it, and it cannot start without the ConfigMap
         assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
     }
 
