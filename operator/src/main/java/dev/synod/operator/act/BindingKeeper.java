@@ -79,6 +79,13 @@ public final class BindingKeeper {
                 pod -> !target.equals(pod.getMetadata().getAnnotations().getOrDefault(BOUND_TO, target)));
     }
 
+    /** Whether a pod that has not ended was admitted for another cluster. */
+    public boolean hasPodsOfOtherCluster(CoordinationBinding binding) {
+        String prefix = BindingObjects.target(binding, "");
+        return hasPods(binding,
+                pod -> !pod.getMetadata().getAnnotations().getOrDefault(BOUND_TO, prefix).startsWith(prefix));
+    }
+
     /**
      * Whether a pod has started, and so has read settings. Without the ConfigMap, a restored pod or the
      * replacement of a deleted one cannot start.

@@ -156,8 +156,10 @@ final class BindingPass {
         BindingSettings.Refusal refusal;
         try {
             refusal = isDeleted ? null : settings.keep(agent);
-            // Also after a refusal, because running pods still need their certificate renewed.
-            Instant written = isDeleted ? Instant.MIN : tools.keeper().keepSecret(binding, issued, now);
+            // Also after a refusal, because running pods still need their certificate renewed. But
+            // agents of another cluster would load this one, and could no longer connect to their members.
+            boolean stays = isDeleted || (refusal != null && settings.hasOtherCluster(agent));
+            Instant written = stays ? Instant.MIN : tools.keeper().keepSecret(binding, issued, now);
             if (stage != null) {
                 stage.has(new StageProgress.Target(agent.name(), BindingKeeper.copyOf(Key.of(binding))),
                         written);

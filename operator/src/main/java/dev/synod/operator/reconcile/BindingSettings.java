@@ -56,6 +56,12 @@ record BindingSettings(BindingKeeper keeper, CoordinationBinding binding, Cluste
         return refusal;
     }
 
+    /** Whether the pods that the binding waits for are known to use another cluster. */
+    boolean hasOtherCluster(Agent agent) {
+        return keeper.hasOtherCluster(binding, BindingObjects.settings(binding, agent, isSeparate()))
+                || keeper.hasPodsOfOtherCluster(binding);
+    }
+
     /** A restarted agent must send requests that name no Synod namespace where the running ones send them. */
     private boolean mustKeepDefault(String wanted, ConfigMap settings) {
         return mayAlsoUseDefault(wanted) && keeper.lacksDefaultNamespace(binding, settings)

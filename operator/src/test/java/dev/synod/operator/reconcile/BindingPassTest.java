@@ -271,6 +271,8 @@ final class BindingPassTest {
 
         assertThat(reasonAfterPass(withRuleFor(rule))).isEqualTo(reason);
         assertThat(api.stored().containsKey(SETTINGS_OF_BINDING)).isEqualTo(reason.equals("Ready"));
+        assertThat(api.stored().containsKey(OF_BINDING)).as("the pod gets the certificate of this cluster")
+                .isEqualTo(boundTo.startsWith("shop/orders/"));
     }
 
     @ParameterizedTest
@@ -288,6 +290,9 @@ final class BindingPassTest {
         orphan.getMetadata().setOwnerReferences(List.of());
         orphan.getData().put("SYNOD_MEMBERS", members);
         api.has(SETTINGS_OF_BINDING, orphan);
+        Secret previous =
+                new SecretBuilder(secret("billing", "locks-binding")).addToData("ca.crt", "eA==").build();
+        api.has(OF_BINDING, previous);
         api.has("/apis/synod.dev/v1alpha1/namespaces/billing/coordinationbindings/locks", binding);
         hasPod("Running");
 
@@ -295,9 +300,12 @@ final class BindingPassTest {
         assertThat(reasonAfterPass(cluster)).as("after the adoption").isEqualTo(reason);
         assertThat(variables()).containsEntry("SYNOD_MEMBERS",
                 reason.equals("Ready") ? "orders-peers.shop.svc:7401" : members);
+        assertThat(secret("billing", "locks-binding").getData().equals(previous.getData()))
+                .as("the pod keeps its certificate").isEqualTo(!reason.equals("Ready"));
         hasPod("Succeeded");
         assertThat(reasonAfterPass(cluster)).isEqualTo("Ready");
         assertThat(variables()).containsEntry("SYNOD_MEMBERS", "orders-peers.shop.svc:7401");
+        assertThat(secret("billing", "locks-binding").getData()).isNotEqualTo(previous.getData());
     }
 
     @Test
