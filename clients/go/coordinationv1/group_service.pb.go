@@ -32,7 +32,8 @@ const (
 	GroupAction_GROUP_ACTION_PAUSE GroupAction = 1
 	// Lets paused shards start at once.
 	GroupAction_GROUP_ACTION_RESUME GroupAction = 2
-	// Ends their backoff, and that of the replicas at which they have failed. A paused shard stays paused.
+	// Ends their backoff, that of the replicas at which they have failed, and their wait for a replica that has left.
+	// A paused shard stays paused.
 	GroupAction_GROUP_ACTION_RETRY GroupAction = 3
 )
 

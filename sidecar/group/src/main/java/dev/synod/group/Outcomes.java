@@ -151,7 +151,8 @@ final class Outcomes {
             shard.failedAt = replica;
             shard.error = replica.error.isEmpty() ? shard.error : replica.error;
             shard.waitFor(nowMillis, Backoffs.afterEnds(++shard.ends));
-            if (Backoffs.isSlow(ranSeconds) && shard.keepsFailing() && !shard.isInQuestionFor(replica.version)) {
+            if (Backoffs.isSlow(ranSeconds) && shard.keepsFailing()
+                    && !shard.isInQuestionFor(replica.version)) {
                 shard.goodVersion = null; // it has only seemed to work
             }
         }

@@ -31,7 +31,8 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
             case SHARD_STATE_MOVING -> new Diagnosis(owners,
                     "the next owner waits until the work has ended on " + names(owners), "");
             case SHARD_STATE_STUCK -> new Diagnosis(owners,
-                    "the work on %s was asked to stop for a move or a pause, but still runs".formatted(names(owners)),
+                    "the work on %s was asked to stop for a move or a pause, but still runs"
+                            .formatted(names(owners)),
                     "restart that pod, and change the application so that its work stops when asked");
             case SHARD_STATE_FAILING -> failing(group, set);
             case SHARD_STATE_CRASHING -> crashing(group, set, owners);
