@@ -215,7 +215,7 @@ public final class Ports implements AutoCloseable {
         PeerPlaces places = api.common().peerPlaces(peers::from, CertificateEnd::close);
         peers.sharedBy(places);
         serve(Setting.LISTEN_PEERS, peers, security.server(), server -> {
-            server.addTransportFilter(places).intercept(places);
+            places.addTo(server);
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
             server.addService(

@@ -12,7 +12,7 @@ import org.slf4j.helpers.NOPLogger;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 import org.slf4j.helpers.SubstituteLoggerFactory;
 
-/** What the agents in this JVM have logged about their members since this object was created. */
+/** What the sidecars in this JVM have logged about their connections since this object was created. */
 public final class AgentLog {
     private static final SubstituteLoggerFactory RECORDED = new SubstituteLoggerFactory();
 
@@ -22,7 +22,7 @@ public final class AgentLog {
     public static final class Backend extends NOP_FallbackServiceProvider {
         @Override
         public ILoggerFactory getLoggerFactory() {
-            return name -> name.equals(Upstream.class.getName())
+            return name -> name.equals(Upstream.class.getName()) || name.endsWith(".RequestFrames")
                     ? RECORDED.getLogger(name)
                     : NOPLogger.NOP_LOGGER;
         }
@@ -40,7 +40,8 @@ public final class AgentLog {
                 .untilAsserted(() -> assertThat(messages()).anyMatch(line.asPredicate()));
     }
 
-    private List<String> messages() {
+    /** The messages so far, without their arguments. */
+    public List<String> messages() {
         return RECORDED.getEventQueue().stream().skip(earlier).map(LoggingEvent::getMessage).toList();
     }
 }

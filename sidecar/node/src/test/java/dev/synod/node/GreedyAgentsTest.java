@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Received;
@@ -90,6 +91,22 @@ final class GreedyAgentsTest {
         for (int i = 0; i < 5; i++) {
             assertThat(values.getValue(get).getValue().getValue().size()).isEqualTo(LARGE);
         }
+    }
+
+    @Test
+    void largeWritesOfManyAgentsAreAllStored() {
+        var request = PutValueRequest.newBuilder().setKey("large")
+                .setValue(ByteString.copyFrom(new byte[LARGE])).build();
+        List<Received<PutValueResponse>> writes = new ArrayList<>();
+        for (int agent = 0; agent < 10; agent++) {
+            var values = ValueServiceGrpc.newStub(connect()).withDeadlineAfter(1, TimeUnit.MINUTES);
+            for (int i = 0; i < 3; i++) {
+                writes.add(new Received<>());
+                values.putValue(request, writes.getLast());
+            }
+        }
+
+        assertThat(writes).map(Received::any).hasOnlyElementsOfType(PutValueResponse.class);
     }
 
     @Test

@@ -47,7 +47,8 @@ final class LimitsDocumentTest {
                 "calls over all connections", count(limits.callsMax()),
                 "answers that clients have not read", mib(limits.answerBytesMax()),
                 "how long a client reads nothing", limits.unreadMax().toSeconds() + " s",
-                "large requests that have not arrived", mib(limits.requestBytesMax()),
+                "[large requests]", mib(limits.turnBytesMax()),
+                "other requests that have not arrived", mib(limits.requestBytesMax()),
                 "how far a watch falls behind", mib(limits.backlogBytesMax()),
                 "how far all watches together", mib(limits.backlogSumBytesMax()))
                 .forEach((what, bound) -> assertThat(lines)

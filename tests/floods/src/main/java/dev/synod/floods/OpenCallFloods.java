@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 
 /**
  * Floods of calls that stay open, so that a sidecar may keep their requests. They start one after the other,
- * because large requests that arrive together are refused.
+ * because only a limited number of large requests can wait for their turn.
  */
 final class OpenCallFloods {
     private static final int LARGE = 1_000_000;

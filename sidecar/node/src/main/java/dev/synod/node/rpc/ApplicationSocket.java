@@ -54,7 +54,8 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
 
     /** Adds the socket to the attributes of all connections of a server without TLS, and observes them. */
     static void on(NettyServerBuilder server, PartialRequests requests) {
-        server.protocolNegotiator(new Negotiator(requests));
+        server.protocolNegotiator(new Negotiator(requests))
+                .flowControlWindow(RequestFrames.FIRST_WINDOW_BYTES);
     }
 
     /** Observes a connection that gRPC does not serve, and returns its attributes. */
@@ -154,7 +155,7 @@ public final class ApplicationSocket extends ChannelDuplexHandler {
 
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-            requests.observe(grpc);
+            RequestFrames.observe(grpc, requests);
             return InternalProtocolNegotiators.waitUntilActiveHandler(
                     new Start(InternalProtocolNegotiators.grpcNegotiationHandler(grpc)),
                     grpc.getNegotiationLogger());

@@ -76,7 +76,10 @@ final class CallAdmission {
         this.eventLoop = eventLoop;
         this.answers = OpenCall.budget(limits.answerBytesMax());
         this.backlog = new Backlog(limits, this::current);
-        this.requests = new PartialRequests(limits.requestBytesMax(), limits.unreadMax(), eventLoop);
+        var large = new RequestTurns(limits.turnBytesMax(), check -> {
+            var _ = Uncaught.after(eventLoop, limits.unreadMax().toNanos() / RequestTurns.CHECKS_MAX, check);
+        });
+        this.requests = new PartialRequests(large, limits.requestBytesMax(), limits.unreadMax(), eventLoop);
         this.places = new CallPlaces(limits);
         // Unlike execute, a timer lets the loop read its sockets first.
         this.turns = new Turns(System::nanoTime, slice -> {

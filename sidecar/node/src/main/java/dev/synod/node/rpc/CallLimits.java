@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param backlogEventsMax unsent events of one stream
  * @param backlogBytesMax unsent bytes of one stream
  * @param backlogSumBytesMax unsent bytes of all streams; a message for several streams counts once
- * @param requestBytesMax bytes of unfinished requests of all connections; see {@link PartialRequests}
+ * @param requestBytesMax bytes of unfinished requests without a turn; see {@link PartialRequests}
  * @param heldBytesMax bytes of the requests that wait for their first answer
  * @param answerBytesMax bytes of unsent answers of all connections
  * @param unreadMax how long a client may send or read nothing while other clients need its memory
@@ -67,6 +67,14 @@ public record CallLimits(
         return new CallLimits(OpenFiles.connections(1_024, 4), 32, 256, 4_096, 16_384, 1_000, 4 << 20,
                 HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, heldBytesMax, HEAP_BYTES,
                 Duration.ofSeconds(5));
+    }
+
+    /**
+     * The bytes of the large requests whose turn has come. They leave a quarter of {@link #heldBytesMax} to
+     * other requests.
+     */
+    public int turnBytesMax() {
+        return heldBytesMax / 4 * 3;
     }
 
     /** Maximum number of connections of agents with an open call, beside those of applications. */

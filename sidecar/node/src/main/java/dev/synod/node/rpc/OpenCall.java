@@ -61,7 +61,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     private final Authorization authorization;
     private final ServerCallHandler<Q, R> handler;
     private final @Nullable CancellableContext context = PartialRequests.contextOfCall();
-    private Runnable delivered = () -> {};
+    private PartialRequests.Progress progress = PartialRequests.Progress.NONE;
     private ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
     /** Starts the handler again, to repeat a read. */
     private @Nullable Runnable restart;
@@ -169,7 +169,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         if (kind.usesBudget() && !isUnary()) {
             delegate().setOnReadyThreshold(READY_BYTES);
         }
-        delivered = PartialRequests.onRefused(getMethodDescriptor().getType(), client, this::giveUp);
+        progress = PartialRequests.onRefused(client, this::giveUp);
         boolean needsCaller = kind == CallKind.IDENTITY || kind == CallKind.SESSION;
         Context own = needsCaller ? Callers.context(authorization.caller()) : Context.current();
         restart = () -> listener = Contexts.interceptCall(own, this, headers, handler);
@@ -198,6 +198,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
 
     private void releaseRequest() {
         request = null;
+        progress.endTurn();
         if (held != null) {
             held.release();
         }
@@ -310,6 +311,7 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
     }
 
     private void await(R message, int needed) {
+        progress.endTurn();
         if (request != null) {
             again = true;
             await(needed, this::repeat);
@@ -511,7 +513,10 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
 
         @Override
         public void onMessage(Q message) {
-            delivered.run();
+            progress.delivered();
+            if (kind != CallKind.COMMAND) {
+                progress.endTurn(); // a write keeps it, so that writes arrive no faster than they are stored
+            }
             observed = gate.observer().requested(message, keyFilter);
             StatusRuntimeException denial = denial(message);
             if (denial != null) {

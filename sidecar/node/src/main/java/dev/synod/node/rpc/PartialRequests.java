@@ -4,19 +4,9 @@ import dev.synod.node.core.SharedLimit;
 import io.grpc.Context;
 import io.grpc.Context.CancellableContext;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2Connection;
-import io.netty.handler.codec.http2.Http2ConnectionDecoder;
-import io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.netty.handler.codec.http2.Http2Exception;
-import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
-import io.netty.handler.codec.http2.Http2Headers;
-import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,40 +18,61 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory for unfinished requests, over all connections. gRPC collects their bytes in the buffers of the
  * sockets, which other members need too. It keeps even a whole request there until the client has ended its
- * side of the call. A request that finds no memory, or must make way, is refused before any handler sees it.
- * A client with many connections may look like many small ones, so requests that have stalled make way too.
+ * side of the call. There are three limits:
  *
- * <p>Call it on the event loop.
+ * <ul>
+ *   <li>for large requests whose {@linkplain RequestTurns turn} has come;
+ *   <li>for the first bytes of the large requests that wait for their turn;
+ *   <li>for all other bytes, which never wait. A client with many connections may look like many small ones,
+ *   so requests that have stalled make way here.
+ * </ul>
+ *
+ * <p>A request that finds no memory, or must make way, is refused before any handler sees it. Call this class
+ * on the event loop.
  */
 final class PartialRequests extends ServerStreamTracer.Factory {
     /** Requests up to this size, such as heartbeats and releases, are never refused. */
     private static final int SMALL_BYTES_MAX = 1_024;
-    /** Larger requests count twice, so that they get half of the memory that medium ones may use. */
-    private static final int MEDIUM_BYTES_MAX = 65_536;
-
-    /** The flag and the length before each message. */
-    private static final int PREFIX_BYTES = 5;
 
     private static final Context.Key<Arriving> ARRIVING = Context.key("synod-arriving-request");
 
+    private final RequestTurns turns;
+    private final SharedLimit queue;
     private final SharedLimit memory;
     private final long patienceNanos;
     private final Executor eventLoop;
-    /** The requests that use memory, in the order in which their last bytes arrived. */
+    /** The requests that use {@link #memory}, in the order in which their last bytes arrived. */
     private final SequencedSet<Arriving> unfinished = new LinkedHashSet<>();
     /** The call that gRPC has begun last. */
     private @Nullable Arriving begun;
 
-    /** @param patience how long no byte of a request may arrive while others need the memory */
-    PartialRequests(int bytesMax, Duration patience, Executor eventLoop) {
-        this.memory = new SharedLimit(2L * bytesMax);
+    /** What a call reports about its requests. */
+    interface Progress {
+        /** For a call that has not come over a connection of gRPC. */
+        Progress NONE = new Progress() {};
+
+        /** Must run before each request is handled, so that one that may have been applied is not refused. */
+        default void delivered() {}
+
+        /** Ends the turn of the request, if it has one. */
+        default void endTurn() {}
+    }
+
+    /**
+     * @param bytesMax the limit for waiting requests, and the one for other bytes
+     * @param patience how long no byte of a request may arrive while others need the memory
+     */
+    PartialRequests(RequestTurns turns, int bytesMax, Duration patience, Executor eventLoop) {
+        this.turns = turns;
+        this.queue = new SharedLimit(bytesMax);
+        this.memory = new SharedLimit(bytesMax);
         this.patienceNanos = patience.toNanos();
         this.eventLoop = eventLoop;
     }
 
-    /** The bytes of all requests that count. */
+    /** The bytes that have arrived outside a turn, and count. */
     long bytes() {
-        return unfinished.stream().mapToLong(request -> request.arrivedBytes + request.unreadBytes).sum();
+        return queue.used() + memory.used();
     }
 
     @Override
@@ -70,54 +81,22 @@ final class PartialRequests extends ServerStreamTracer.Factory {
         return begun;
     }
 
-    /**
-     * Also counts the bytes of a connection that no handler has asked for. A handler stops asking while its
-     * client reads no answers, and gRPC then keeps a whole window of each stream without reporting it.
-     */
-    void observe(Http2ConnectionHandler connection) {
-        Http2ConnectionDecoder decoder = connection.decoder();
-        Http2Connection.PropertyKey key = connection.connection().newKey();
-        decoder.frameListener(new Http2FrameListenerDecorator(decoder.frameListener()) {
-            @Override
-            public void onHeadersRead(ChannelHandlerContext context, int id, Http2Headers headers,
-                    int dependency, short weight, boolean exclusive, int padding, boolean last)
-                    throws Http2Exception {
-                begun = null;
-                super.onHeadersRead(context, id, headers, dependency, weight, exclusive, padding, last);
-                Http2Stream stream = connection.connection().stream(id);
-                if (stream != null && begun != null && begun.isStream) {
-                    stream.setProperty(key, begun);
-                }
-            }
-
-            @Override
-            public int onDataRead(ChannelHandlerContext context, int id, ByteBuf data, int padding,
-                    boolean last) throws Http2Exception {
-                int read = super.onDataRead(context, id, data, padding, last);
-                Http2Stream stream = connection.connection().stream(id);
-                if (stream != null && stream.getProperty(key) instanceof Arriving request) {
-                    request.unreadBytes = (long) decoder.flowController().unconsumedBytes(stream) - read;
-                    request.arrived();
-                }
-                return read;
-            }
-        });
+    /** The call that gRPC has begun since the last call of this method; null if there is none. */
+    @Nullable
+    Arriving takeBegun() {
+        Arriving last = begun;
+        begun = null;
+        return last;
     }
 
-    /**
-     * Runs {@code refuse} when the request of the current call finds no memory.
-     *
-     * @return an action that the call must run before it handles each request, so that a request that may
-     *     have been applied is never refused
-     */
-    static Runnable onRefused(MethodType type, List<Object> client,
-            Consumer<StatusRuntimeException> refuse) {
+    /** Counts the requests of the current call, and runs {@code refuse} when one finds no memory. */
+    static Progress onRefused(List<Object> client, Consumer<StatusRuntimeException> refuse) {
         Arriving request = ARRIVING.get();
         if (request == null) {
-            return () -> {};
+            return Progress.NONE;
         }
-        request.begin(client, !type.clientSendsOneMessage(), refuse);
-        return request::delivered;
+        request.begin(client, refuse);
+        return request;
     }
 
     /**
@@ -150,25 +129,30 @@ final class PartialRequests extends ServerStreamTracer.Factory {
     }
 
     /** The request of one call. */
-    private final class Arriving extends ServerStreamTracer {
+    final class Arriving extends ServerStreamTracer implements Progress {
         private long arrivedBytes;
         /** The bytes of later requests of a stream. */
         private long unreadBytes;
+        /** The bytes that its turn has reserved. */
+        private long reservedBytes;
         private long arrivedNanos;
         private boolean refused;
         private boolean isStream;
+        private boolean isWaiting;
+        private List<Object> client = List.of();
         private Consumer<StatusRuntimeException> endCall = why -> {};
         /** Null after the end, and for a call that does not pass the gate, such as the link of a member. */
         private SharedLimit.@Nullable Use use;
+        private RequestTurns.@Nullable Turn turn;
         private @Nullable CancellableContext context;
 
-        void begin(List<Object> client, boolean ofStream, Consumer<StatusRuntimeException> end) {
-            isStream = ofStream;
+        private void begin(List<Object> of, Consumer<StatusRuntimeException> end) {
+            client = of;
             endCall = end;
             use = memory.use(client, this::refuse);
         }
 
-        Arriving part() {
+        private Arriving part() {
             var part = new Arriving();
             part.context = context;
             return part;
@@ -181,39 +165,113 @@ final class PartialRequests extends ServerStreamTracer.Factory {
         }
 
         @Override
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            isStream = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+        }
+
+        boolean isStream() {
+            return isStream;
+        }
+
+        /** A request of a stream never waits, because the small ones after it would have to wait too. */
+        boolean takesTurns() {
+            return use != null && !isStream;
+        }
+
+        /** Opens the window when there is memory for a request of this length. */
+        void awaitTurn(int length, RequestFrames.Window window) {
+            int size = Math.min(length, ApiSettings.REQUEST_BYTES_MAX);
+            setWaiting(true);
+            turn = turns.await(client, size, new RequestTurns.Sender() {
+                @Override
+                public void proceed() {
+                    reservedBytes = size;
+                    setWaiting(false);
+                    window.open();
+                }
+
+                @Override
+                public boolean wasHeard() {
+                    return window.wasHeard();
+                }
+
+                @Override
+                public void refuse() {
+                    Arriving.this.refuse();
+                }
+            });
+        }
+
+        private void setWaiting(boolean waits) {
+            if (use != null && isWaiting != waits) {
+                giveBack();
+                isWaiting = waits;
+                use = (waits ? queue : memory).use(client, this::refuse);
+            }
+        }
+
+        @Override
         public void inboundMessage(int number) {
-            unreadBytes = Math.max(0, unreadBytes - PREFIX_BYTES);
+            unreadBytes = Math.max(0, unreadBytes - RequestFrames.PREFIX_BYTES);
         }
 
         @Override
         public void inboundWireSize(long more) {
             arrivedBytes += more;
-            unreadBytes = Math.max(0, unreadBytes - more);
-            arrived();
+            unread(Math.max(0, unreadBytes - more));
         }
 
-        void delivered() {
+        /**
+         * Sets the bytes that no handler has asked for. A handler stops asking while its client reads no
+         * answers, and gRPC then keeps a whole window of each stream without reporting it.
+         */
+        void unread(long bytes) {
+            unreadBytes = bytes;
+            count();
+        }
+
+        @Override
+        public void delivered() {
             refused = false;
             arrivedBytes = 0;
-            arrived();
+            reservedBytes = 0;
+            setWaiting(false); // a client has a larger window until it has read the settings
+            if (turn != null) {
+                turn.arrived();
+            }
+            count();
+        }
+
+        @Override
+        public void endTurn() {
+            RequestTurns.Turn own = turn;
+            turn = null;
+            if (own != null) {
+                own.end();
+            }
         }
 
         /** Adjusts its memory to its bytes. */
-        void arrived() {
+        private void count() {
             SharedLimit.Use own = use;
-            long counted = (arrivedBytes > MEDIUM_BYTES_MAX ? 2 * arrivedBytes : arrivedBytes) + unreadBytes;
+            long counted = arrivedBytes + unreadBytes - reservedBytes;
+            if (isWaiting) {
+                counted = Math.max(counted, RequestFrames.FIRST_WINDOW_BYTES);
+            }
             if (refused || own == null || counted <= SMALL_BYTES_MAX) {
                 giveBack();
                 return;
             }
-            arrivedNanos = System.nanoTime();
-            unfinished.addLast(this);
+            if (!isWaiting) {
+                arrivedNanos = System.nanoTime();
+                unfinished.addLast(this);
+            }
             if (counted <= own.amount()) {
                 own.giveBack(own.amount() - counted);
                 return;
             }
             while (!refused && !own.take(counted - own.amount())) {
-                Arriving first = unfinished.getFirst();
+                Arriving first = isWaiting ? this : unfinished.getFirst();
                 (arrivedNanos - first.arrivedNanos >= patienceNanos ? first : this).refuse();
             }
         }
@@ -229,6 +287,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
             if (!refused) {
                 return;
             }
+            endTurn();
             endCall.accept(isStream ? Errors.tooManyRequestsForStream() : Errors.tooManyRequests());
             CancellableContext whole = context;
             if (isStream && whole != null) {
@@ -240,6 +299,7 @@ final class PartialRequests extends ServerStreamTracer.Factory {
         public void streamClosed(Status status) {
             giveBack();
             use = null;
+            endTurn();
         }
 
         private void giveBack() {

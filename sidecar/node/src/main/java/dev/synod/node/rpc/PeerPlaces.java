@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
+import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * connection needs a place from its first call until its last stream has ended, whatever the service is.
  * Rosters, tunnels and releases need no place in the API, so a team could otherwise fill the port with them.
  *
- * <p>Add it to the server as an interceptor, and as its first transport filter. Used on the event loop.
+ * <p>Used on the event loop.
  */
 public final class PeerPlaces extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Peer> PEER = Attributes.Key.create("synod-peer");
@@ -46,6 +47,11 @@ public final class PeerPlaces extends ServerTransportFilter implements ServerInt
         this.gate = gate;
         this.connections = connections;
         this.close = close;
+    }
+
+    /** Adds it to a server, before any other transport filter. */
+    public void addTo(NettyServerBuilder server) {
+        server.flowControlWindow(RequestFrames.FIRST_WINDOW_BYTES).addTransportFilter(this).intercept(this);
     }
 
     /** Closes the connection with these attributes; null unless it is one of this port. */
@@ -73,7 +79,7 @@ public final class PeerPlaces extends ServerTransportFilter implements ServerInt
             return known; // it was just closed
         }
         Http2ConnectionHandler handler = connection.pipeline().get(Http2ConnectionHandler.class);
-        gate.requests().observe(handler);
+        RequestFrames.observe(handler, gate.requests());
         Caller caller = Callers.ofPeer(known);
         Runnable end = () -> close.accept(connection);
         SharedLimit.Use place = places.use(List.of(caller.key()), end);

@@ -50,8 +50,7 @@ final class PublicCalls {
             close.accept(Errors.tooManyCalls("calls of " + method, limit.max()));
             return new ServerCall.Listener<>() {};
         }
-        listener.delivered =
-                PartialRequests.onRefused(call.getMethodDescriptor().getType(), client, listener::refuse);
+        listener.progress = PartialRequests.onRefused(client, listener::refuse);
         listener.handler = start.get();
         return listener;
     }
@@ -63,7 +62,7 @@ final class PublicCalls {
         private final Consumer<StatusRuntimeException> close;
         private final Runnable ended;
         private ServerCall.Listener<Q> handler = new ServerCall.Listener<>() {};
-        private Runnable delivered = () -> {};
+        private PartialRequests.Progress progress = PartialRequests.Progress.NONE;
         private boolean refused;
 
         Call(String method, SharedLimit limit, List<Object> client, Consumer<StatusRuntimeException> close,
@@ -90,7 +89,8 @@ final class PublicCalls {
 
         @Override
         public void onMessage(Q request) {
-            delivered.run();
+            progress.delivered();
+            progress.endTurn();
             if (Messages.bytes(request) > REQUEST_BYTES_MAX) {
                 refuse(Errors.requestTooLarge(method, REQUEST_BYTES_MAX));
             } else if (!refused) {

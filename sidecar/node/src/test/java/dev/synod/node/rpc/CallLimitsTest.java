@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnknownFieldSet.Field;
 import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
@@ -30,6 +32,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -210,31 +213,43 @@ class CallLimitsTest {
     }
 
     @Test
-    void largeRequestsThatArriveAllAtOnceAreRefusedOrServedAndNoneIsLost() {
-        List<Received<PutValueResponse>> puts = allAtOnce((i, received) -> ValueServiceGrpc
-                .newStub(served.channel).putValue(PutValueRequest.newBuilder().setKey("k" + i)
-                        .setValue(ByteString.copyFrom(new byte[LARGE])).build(), received));
+    void largeRequestsThatArriveAllAtOnceAreServedInTurn() {
+        var padding = Field.newBuilder().addLengthDelimited(ByteString.copyFrom(new byte[LARGE])).build();
+        var request = PutValueRequest.newBuilder().setKey("k") // such large values would fill the state
+                .setUnknownFields(UnknownFieldSet.newBuilder().addField(999, padding).build()).build();
+        var values = ValueServiceGrpc.newStub(served.channel);
 
-        List<Object> outcomes = puts.stream().map(Received::any).toList();
+        List<Received<PutValueResponse>> puts = allAtOnce((i, put) -> values.putValue(request, put));
 
-        assertThat(outcomes).hasAtLeastOneElementOfType(PutValueResponse.class)
-                .hasAtLeastOneElementOfType(Throwable.class);
-        assertThat(outcomes).filteredOn(Throwable.class::isInstance)
-                .allMatch(error -> Shown.of((Throwable) error).reason().equals("OVERLOADED"));
-        served.values().putValue(PutValueRequest.newBuilder().setKey("after")
-                .setValue(ByteString.copyFrom(new byte[LARGE])).build());
+        assertThat(puts).map(Received::any).hasOnlyElementsOfType(PutValueResponse.class);
     }
 
     @Test
-    void largeRequestsToTheHealthServiceAreRefusedTooWhenThereIsNoSpace() {
+    void clientsThatStopInALargeRequestMakeWayForAnother() throws Exception {
+        var request = PutValueRequest.newBuilder().setKey("never")
+                .setValue(ByteString.copyFrom(new byte[LARGE])).build();
+        List<RawCalls> stalled = new ArrayList<>();
+        for (int i = 0; i < CallLimits.DEFAULT.turnBytesMax() / LARGE; i++) {
+            stalled.add(new RawCalls(served.port()));
+            stalled.getLast().call(ValueServiceGrpc.getPutValueMethod().getFullMethodName(),
+                    Arrays.copyOf(RawCalls.framed(request), RequestFrames.FIRST_WINDOW_BYTES), false);
+        }
+        await().until(() -> served.loop().submit(served.sidecar.common()::openCalls).get() == stalled.size());
+
+        putLargeValue();
+
+        for (RawCalls client : stalled) {
+            client.close();
+        }
+    }
+
+    @Test
+    void largeRequestsToTheHealthServiceTakeTurnsToo() {
         List<Received<HealthCheckResponse>> checks = allAtOnce((i, received) -> HealthGrpc
                 .newStub(served.channel).check(
                         HealthCheckRequest.newBuilder().setService("x".repeat(LARGE)).build(), received));
 
-        List<Shown> errors = checks.stream().map(check -> Shown.of(check.error())).toList();
-        assertThat(errors).anyMatch(error -> error.text().contains("too many large requests"));
-        assertThat(errors).map(Shown::reason)
-                .contains("OVERLOADED").isSubsetOf("OVERLOADED", "REQUEST_TOO_LARGE");
+        assertThat(checks).map(check -> Shown.of(check.error()).reason()).containsOnly("REQUEST_TOO_LARGE");
         HealthGrpc.newBlockingStub(served.channel).check(HealthCheckRequest.getDefaultInstance());
     }
 }

@@ -1,6 +1,7 @@
 package dev.synod.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.GetValueRequest;
@@ -9,11 +10,13 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.node.AgentLog;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.socket.Sockets;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.AbstractByteBufAllocator;
 import io.netty.buffer.ByteBuf;
@@ -27,21 +30,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Answers for which the connection buffers have no space. */
+/** Requests and answers for which the connection buffers have no space. */
 @Timeout(60)
 final class FullBuffersTest {
     private static final int VALUE_BYTES = 300_000;
 
     /** Fails to allocate large buffers. */
     private static final class Full extends AbstractByteBufAllocator {
+        private volatile int bytesMax = VALUE_BYTES / 2;
+
         Full() {
             super(true);
         }
 
         @Override
         protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
-            if (initialCapacity > VALUE_BYTES / 2) {
-                throw new OutOfMemoryError("no buffer of " + initialCapacity + " bytes");
+            if (initialCapacity > bytesMax) {
+                throw new OutOfMemoryError("failed to allocate direct memory");
             }
             return UnpooledByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
         }
@@ -58,6 +63,7 @@ final class FullBuffersTest {
     }
 
     private final ServedCoordinator served = new ServedCoordinator();
+    private final Full buffers = new Full();
     private Server full;
 
     @BeforeEach
@@ -66,7 +72,7 @@ final class FullBuffersTest {
                 .forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .bossEventLoopGroup(served.group()).workerEventLoopGroup(served.group())
                 .channelFactory(Sockets.of(served.group())::newServer)
-                .withChildOption(ChannelOption.ALLOCATOR, new Full());
+                .withChildOption(ChannelOption.ALLOCATOR, buffers);
         served.api.serveBy(builder, ServedApi.Trust.TOKEN);
         full = builder.build().start();
     }
@@ -83,6 +89,19 @@ final class FullBuffersTest {
                 .setRange(KeyRange.newBuilder().setKey("large")).build(), watch);
         watch.next();
         return watch;
+    }
+
+    @Test
+    void aConnectionThatIsClosedForLackOfBuffersIsLogged() {
+        var log = new AgentLog();
+        buffers.bytesMax = 8_192;
+
+        assertThatThrownBy(() -> ValueServiceGrpc.newBlockingStub(served.connect(full.getPort()))
+                .putValue(PutValueRequest.newBuilder().setKey("large")
+                        .setValue(ByteString.copyFrom(new byte[VALUE_BYTES])).build()))
+                .isInstanceOf(StatusRuntimeException.class);
+
+        assertThat(log.messages()).anyMatch(line -> line.contains("the network buffers are full"));
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CallServiceGrpc;
 import dev.synod.coordination.v1.ExchangeCallsRequest;
+import dev.synod.coordination.v1.ExchangeCallsResponse;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
@@ -124,6 +125,51 @@ class HeavyClientsTest {
 
             await().until(() -> openCalls() <= BYTES_MAX / 300_000 + 1);
             assertThat(put("other")).isPositive();
+        }
+    }
+
+    /** Starts large writes. None of them is sent completely, so the first one keeps its turn. */
+    private void stall(RawCalls client, int writes) throws Exception {
+        send(client, writes, ValueServiceGrpc.getPutValueMethod().getFullMethodName(),
+                Arrays.copyOf(RawCalls.framed(value("never", BYTES_MAX)), RequestFrames.FIRST_WINDOW_BYTES));
+    }
+
+    @Test
+    void largeRequestsBeyondTheQueueAreRefusedAndTheOthersWaitForTheirTurn() throws Exception {
+        int queueMax = 8;
+        served.close();
+        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(
+                CONNECTIONS_MAX, 32, 256, 4_096, CALLS_MAX, 1_000, 4 << 20, BYTES_MAX,
+                queueMax * RequestFrames.FIRST_WINDOW_BYTES, BYTES_MAX, 12 << 20, Duration.ofDays(1))));
+        List<Received<PutValueResponse>> writes =
+                Stream.generate(Received<PutValueResponse>::new).limit(queueMax + 1).toList();
+        try (var stalled = new RawCalls(served.port())) {
+            stall(stalled, 1);
+            writes.forEach(write -> ValueServiceGrpc.newStub(served.channel)
+                    .putValue(value("large", VALUE_BYTES), write));
+
+            Shown refused = Shown.of(writes.getLast().error());
+            assertThat(refused.reason()).isEqualTo("OVERLOADED");
+            assertThat(refused.text()).contains("too many large requests", "nothing was changed");
+            assertThat(served.values().putValue(value("small", 16_000)).getRevision()).isPositive();
+            assertThat(writes).map(Received::arrived).containsOnlyNulls();
+        }
+
+        assertThat(writes.subList(0, queueMax)).map(Received::any)
+                .hasOnlyElementsOfType(PutValueResponse.class);
+    }
+
+    @Test
+    void aStreamOfCallsNeverWaitsForATurn() throws Exception {
+        var responses = new Received<ExchangeCallsResponse>();
+        try (var stalled = new RawCalls(served.port())) {
+            stall(stalled, 2);
+
+            CallServiceGrpc.newStub(served.channel).exchangeCalls(responses)
+                    .onNext(ExchangeCallsRequest.newBuilder().setMethod("ValueService/PutValue")
+                            .setRequest(value("a", VALUE_BYTES).toByteString()).build());
+
+            assertThat(responses.next().hasResponse()).isTrue();
         }
     }
 

@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class HeldRequestsTest {
-    /** So small that {@link PartialRequests} refuses none of them. */
+    /** So small that none of them waits for a turn. */
     private static final PutValueRequest REQUEST =
-            PutValueRequest.newBuilder().setKey("a").setValue(ByteString.copyFrom(new byte[60_000])).build();
+            PutValueRequest.newBuilder().setKey("a").setValue(ByteString.copyFrom(new byte[16_000])).build();
 
     @ParameterizedTest
     @EnumSource(Form.class)

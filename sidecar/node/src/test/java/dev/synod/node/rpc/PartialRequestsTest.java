@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.synod.node.core.SharedLimit;
 import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -18,24 +17,20 @@ final class PartialRequestsTest {
     private static final int LARGE = 100_000;
 
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
-    private PartialRequests requests = new PartialRequests(LARGE, Duration.ofDays(1), eventLoop::add);
+    private final RequestTurns turns = new RequestTurns(LARGE, eventLoop::add);
+    private PartialRequests requests = new PartialRequests(turns, LARGE, Duration.ofDays(1), eventLoop::add);
     private final List<String> refused = new ArrayList<>();
-    /** Delivers the request of the last call. */
-    private Runnable deliver;
+    /** That of the last call. */
+    private PartialRequests.Progress progress;
 
     private ServerStreamTracer call() {
-        return call(MethodType.UNARY);
+        return call("one");
     }
 
-    private ServerStreamTracer call(MethodType type) {
-        return call(type, "one");
-    }
-
-    private ServerStreamTracer call(MethodType type, String client) {
+    private ServerStreamTracer call(String client) {
         ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
         tracer.filterContext(Context.ROOT)
-                .run(() -> deliver =
-                        PartialRequests.onRefused(type, List.of(client), why -> refused.add(client)));
+                .run(() -> progress = PartialRequests.onRefused(List.of(client), why -> refused.add(client)));
         return tracer;
     }
 
@@ -59,7 +54,7 @@ final class PartialRequestsTest {
         ServerStreamTracer call = call();
         call.inboundWireSize(LARGE + 1);
         call.inboundMessageRead(0, LARGE + 1, LARGE);
-        deliver.run();
+        progress.delivered();
         runEventLoop();
 
         assertThat(refused).isEmpty();
@@ -73,7 +68,7 @@ final class PartialRequestsTest {
         call.inboundMessageRead(0, LARGE, LARGE);
         assertThat(requests.bytes()).isEqualTo(LARGE);
 
-        deliver.run();
+        progress.delivered();
 
         assertThat(requests.bytes()).isZero();
     }
@@ -81,36 +76,36 @@ final class PartialRequestsTest {
     @Test
     void streamsOfTheClientThatUsesTheMostEndForTheRequestOfAnother() {
         for (int i = 0; i < 20; i++) {
-            call(MethodType.BIDI_STREAMING, "greedy").inboundWireSize(LARGE / 10);
+            call("greedy").inboundWireSize(LARGE / 10);
         }
-        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 2);
+        call("other").inboundWireSize(LARGE / 4);
         runEventLoop();
 
         assertThat(refused).isNotEmpty().containsOnly("greedy");
-        assertThat(requests.bytes()).isLessThanOrEqualTo(SharedLimit.withReserve(2 * LARGE));
+        assertThat(requests.bytes()).isLessThanOrEqualTo(SharedLimit.withReserve(LARGE));
     }
 
     @Test
     void stalledRequestsOfManySmallClientsMakeWayForALargerOne() {
-        requests = new PartialRequests(LARGE, Duration.ZERO, eventLoop::add);
-        for (int i = 0; i < 20; i++) {
-            call(MethodType.BIDI_STREAMING, "stalled " + i).inboundWireSize(LARGE / 10);
+        requests = new PartialRequests(turns, LARGE, Duration.ZERO, eventLoop::add);
+        for (int i = 0; i < 10; i++) {
+            call("stalled " + i).inboundWireSize(LARGE / 10);
         }
-        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 5);
+        call("other").inboundWireSize(LARGE / 5);
         runEventLoop();
 
         assertThat(refused).containsExactly("stalled 0", "stalled 1");
     }
 
     @Test
-    void mediumRequestsGetTwiceTheSpaceAndSmallOnesAreNeverRefused() {
-        for (int i = 0; i < 5; i++) {
+    void smallRequestsAreNeverRefused() {
+        for (int i = 0; i < 3; i++) {
             call().inboundWireSize(LARGE / 2);
         }
         call().inboundWireSize(1_000);
         runEventLoop();
 
         assertThat(refused).hasSize(1);
-        assertThat(requests.bytes()).isEqualTo(2 * LARGE);
+        assertThat(requests.bytes()).isEqualTo(LARGE);
     }
 }
