@@ -446,9 +446,9 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
         }
     }
 
-    /** Refuses the call if its answer waits for memory. Returns whether it did. */
+    /** Refuses the call if its answer or its next message waits for memory. Returns whether it did. */
     boolean refuseWaiting() {
-        if (waits == null || !isUnary()) {
+        if (waits == null) {
             return false;
         }
         giveUp(kept == null ? Errors.notRead() : Errors.unreadAnswers());

@@ -14,11 +14,14 @@ import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
+import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
 import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.Form;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -169,6 +172,28 @@ class CallLimitsTest {
             unread.stream().map(Received::arrived).filter(Throwable.class::isInstance)
                     .map(error -> Shown.of((Throwable) error)).forEach(refused::add);
             return refused.stream().anyMatch(shown -> shown.text().contains("has not read earlier answers"));
+        });
+    }
+
+    @Test
+    void waitingWatchesOfAClientThatReadsNothingEndInsteadOfTakingTheSpaceAgain() {
+        List<Received<WatchValuesResponse>> watches = new ArrayList<>();
+        for (int connection = 0; connection < 4; connection++) {
+            var frozen = ValueServiceGrpc.newStub(served.connect());
+            for (int i = 0; i < 10; i++) {
+                watches.add(new Received<>(false));
+                frozen.watchValues(WatchValuesRequest.newBuilder()
+                        .setRange(KeyRange.newBuilder().setKey("large")).build(), watches.getLast());
+                watches.getLast().read(1);
+                watches.getLast().next();
+            }
+        }
+        putLargeValue();
+
+        await().until(() -> {
+            assertThat(get(served.channel, true).next().getValue().getValue().size()).isEqualTo(LARGE);
+            return watches.stream().map(Received::arrived).filter(Throwable.class::isInstance)
+                    .anyMatch(error -> Shown.of((Throwable) error).text().contains("has not read earlier"));
         });
     }
 
