@@ -7,16 +7,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Lets only some acquires of each lock wait at the sidecar, and queues the others in the client. A connection
- * can have 4,096 waiting calls, so a crowd at one lock would otherwise block all other locks. Used on the
- * loop.
+ * Lets only some acquires wait at the sidecar, and queues the others in the client. A connection can have
+ * 4,096 waiting calls, so crowds at some locks would otherwise block all other locks. Used on the loop.
  */
 final class LockQueues {
+    /** The limit for one lock. */
     static final int ADMITTED_MAX = 256;
+    /** The limit for all locks. It does not apply to the first acquire of a lock, which may be free. */
+    static final int ALL_ADMITTED_MAX = 2_048;
 
     private final Client client;
     private final SetQueue sets;
     private final Map<Line, Queue> byLine = new HashMap<>();
+    private int admitted;
 
     /**
      * Sets that hold other locks have a queue of their own. The admitted requests of the other queue may wait
@@ -42,8 +45,7 @@ final class LockQueues {
     void admit(String name, LockClaim.Wanted wanted, Runnable acquire) {
         var line = new Line(name, wanted.role == LockClaim.Role.LATER_IN_SET);
         Queue queue = byLine.computeIfAbsent(line, absent -> new Queue());
-        if (queue.admitted < ADMITTED_MAX) {
-            queue.admitted++;
+        if (queue.waiting.isEmpty() && takePlace(queue)) {
             acquire.run();
         } else {
             queue.waiting.put(wanted, acquire);
@@ -57,12 +59,24 @@ final class LockQueues {
         if (queue.waiting.remove(wanted) != null) {
             return;
         }
+        queue.admitted--;
+        admitted--;
         var next = queue.waiting.values().iterator();
-        if (next.hasNext()) {
+        while (next.hasNext() && takePlace(queue)) {
             client.loop().execute(next.next());
             next.remove();
-        } else if (--queue.admitted == 0) {
+        }
+        if (queue.admitted == 0) {
             byLine.remove(line);
         }
+    }
+
+    private boolean takePlace(Queue queue) {
+        if (queue.admitted >= (admitted < ALL_ADMITTED_MAX ? ADMITTED_MAX : 1)) {
+            return false;
+        }
+        queue.admitted++;
+        admitted++;
+        return true;
     }
 }

@@ -221,6 +221,25 @@ class LockedWorkTest {
         assertThat(last.get().isHeld()).isTrue();
     }
 
+    @Test
+    void crowdsAtManyLocksLeaveRoomForAFreeOne() throws Exception {
+        int locksWithCrowds = LockQueues.ALL_ADMITTED_MAX / LockQueues.ADMITTED_MAX;
+        List<CompletableFuture<LockHandle>> waits = new ArrayList<>();
+        for (int i = 0; i <= LockQueues.ALL_ADMITTED_MAX; i++) {
+            sidecar.acquire.nextSilence();
+            String name = i < LockQueues.ALL_ADMITTED_MAX ? "busy-" + i % locksWithCrowds : "last";
+            waits.add(coordination.lock(name).acquireAsync());
+        }
+        await().until(() -> sidecar.acquire.requests().size() == waits.size());
+
+        CompletableFuture<LockHandle> second = coordination.lock("last").acquireAsync();
+
+        assertThat(coordination.lock("free").acquire().isHeld()).isTrue();
+        assertThat(sidecar.acquire.requests()).hasSize(waits.size() + 1);
+        waits.get(waits.size() - 1).cancel(true);
+        assertThat(second.get().isHeld()).isTrue();
+    }
+
     /** Waits until the sidecar has everything that the client was asked to send before. */
     private void flush() {
         CompletableFuture.runAsync(() -> {}, coordination.client().loop()).join();
