@@ -159,6 +159,8 @@ func (s *session) handle(response *pb.HoldResponse) {
 	} else if h := s.holds[response.GetStop().GetId()]; h != nil {
 		why := &Error{Code: codes.Aborted, Reason: response.GetStop().Reason, Message: response.GetStop().Message}
 		s.stopWork(h, why)
+	} else if response.GetWake() != nil {
+		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Awake_{Awake: &pb.HoldRequest_Awake{}}})
 	} else if warning := response.GetWarning(); warning != nil {
 		go s.client.log().Warn("synod: " + warning.Message)
 	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {

@@ -95,7 +95,8 @@ func (s *session) handshake(st *stream, resume *pb.HoldRequest_Resume) (err erro
 	if st.HoldService_HoldClient, err = pb.NewHoldServiceClient(st.conn).Hold(st.ctx); err != nil {
 		return err
 	}
-	open := &pb.HoldRequest_Open{Ttl: durationpb.New(c.ttl), Identity: c.identity, Namespace: c.namespace, Resume: resume}
+	open := &pb.HoldRequest_Open{Ttl: durationpb.New(c.ttl), Identity: c.identity, Namespace: c.namespace, Resume: resume,
+		AnswersWake: true}
 	if connection, ok := peer.FromContext(st.Context()); ok {
 		if own, ok := connection.LocalAddr.(*socket); ok {
 			open.Socket = s.witnesses.describe(own.Conn)

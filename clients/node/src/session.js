@@ -94,7 +94,7 @@ export class Session {
     this.#stream = new Stream(sidecar, this.#witness, {
       ready: (socket) => {
         this.#silentMsMax = OPEN_MS;
-        this.#stream.send({ open: { ttl: duration(ttlMs), identity, namespace, socket } });
+        this.#stream.send({ open: { ttl: duration(ttlMs), identity, namespace, socket, answersWake: true } });
         this.#stream.send({ ping: { sequence: this.#guarantee.ping() } });
       },
       receive: (message) => this.#receive(message),
@@ -207,7 +207,7 @@ export class Session {
   }
 
   /** @param {any} message */
-  #receive({ opened, pong, granted, ended, stop, warning }) {
+  #receive({ opened, pong, granted, ended, stop, warning, wake }) {
     this.#silentMs = 0;
     this.leftMs(); // first, so that a late pong cannot revive a hold
     const known = this.claims.get(Number((granted ?? ended ?? stop)?.id));
@@ -236,6 +236,8 @@ export class Session {
       const error = new SynodError(`The ${known.isJob ? "run" : "work"} must end: ${stop.message}.`, stop.reason);
       if (known.granted) this.#lose(known, error);
       else this.#listener.refused(known, error);
+    } else if (wake) {
+      this.#send({ awake: {} });
     } else if (warning) {
       this.#settings.log(warning.message);
     } else if (ended && known?.dropped) {

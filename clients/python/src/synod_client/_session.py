@@ -55,7 +55,7 @@ class Session:
         self.turns = Turns()
         self._parts: dict[type, Any] = {}
         self._executor: ThreadPoolExecutor | None = None
-        self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace}
+        self._open = {"ttl": f"{ttl:.3f}s", "identity": identity, "namespace": namespace, "answersWake": True}
         self._pid = os.getpid()
         self._started = False
         self._threads = itertools.count()
@@ -416,6 +416,8 @@ class Session:
                 subject = "run" if claim.is_job else "work"
                 claim.end(SynodError(f"The {subject} must end: {stop['message']}.", stop["reason"]))
             self._changed.append(claim)
+        elif "wake" in message:
+            stream.send({"awake": {}})
         elif warning := message.get("warning"):
             log.warning("%s", warning["message"])
         elif (ended := message.get("ended")) and (claim := stream.claims.get(int(ended["id"]))):

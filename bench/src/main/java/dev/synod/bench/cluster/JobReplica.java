@@ -33,6 +33,8 @@ public final class JobReplica implements AutoCloseable {
                     send(HoldRequest.newBuilder().setDrop(HoldRequest.Drop.newBuilder()
                             .setId(response.getGranted().getId())
                             .setOutcome(JobOutcome.JOB_OUTCOME_SUCCEEDED)));
+                } else if (response.hasWake()) {
+                    send(HoldRequest.newBuilder().setAwake(HoldRequest.Awake.getDefaultInstance()));
                 } else if (response.getEnded().getReason().equals("DROPPED")) {
                     hold(response.getEnded().getId());
                 } else if (response.hasEnded()) {
@@ -50,7 +52,8 @@ public final class JobReplica implements AutoCloseable {
                 failed.accept(new IllegalStateException("the stream has ended"));
             }
         });
-        send(HoldRequest.newBuilder().setOpen(HoldRequest.Open.newBuilder().setIdentity("replica")));
+        send(HoldRequest.newBuilder()
+                .setOpen(HoldRequest.Open.newBuilder().setIdentity("replica").setAnswersWake(true)));
         for (int job = 1; job <= jobs; job++) {
             hold(job);
         }
@@ -61,7 +64,7 @@ public final class JobReplica implements AutoCloseable {
                 .setJob(JobSpec.newBuilder().setName("job-" + job).setSchedule(schedule))));
     }
 
-    /** Keeps the session, and lets the sidecar look for runs that are due. */
+    /** Keeps the session. */
     public void ping() {
         send(HoldRequest.newBuilder().setPing(HoldRequest.Ping.newBuilder().setSequence(++sequence)));
     }

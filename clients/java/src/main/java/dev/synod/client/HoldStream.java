@@ -183,7 +183,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         client.loop().execute(() -> {
             answered.complete(null);
             HoldRequest.Open.Builder open = HoldRequest.Open.newBuilder().setTtl(Times.proto(ttlNanos))
-                    .setIdentity(settings.identity()).setNamespace(client.namespace());
+                    .setIdentity(settings.identity()).setNamespace(client.namespace()).setAnswersWake(true);
             ClientSocket named = client.link().socket(call.getAttributes());
             send(HoldRequest.newBuilder().setOpen(named == null ? open : open.setSocket(named)));
         });
@@ -261,6 +261,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
             case STOP -> Optional.ofNullable(holds.get(message.getStop().getId()))
                     .ifPresent(hold -> hold.stop(message.getStop()));
             case WARNING -> client.warn(message.getWarning().getMessage());
+            case WAKE -> send(HoldRequest.newBuilder().setAwake(HoldRequest.Awake.getDefaultInstance()));
             case MESSAGE_NOT_SET -> {} // from a newer sidecar
         }
     }

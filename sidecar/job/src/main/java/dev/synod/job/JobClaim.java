@@ -10,7 +10,6 @@ import dev.synod.claim.Standing;
 import dev.synod.job.JobOwner.Ending;
 import dev.synod.job.JobOwner.Signal;
 import dev.synod.job.Run.Outcome;
-import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The claim of one client to one run of a job. All methods run on the event loop of the session.
  *
  * <ol>
- *   <li>It reads the record, and sleeps until the next planned time. It reads again about every second, also
- *   during its run, to notice a trigger, a resumption or a stop.
+ *   <li>It reads the record, and sleeps until the next planned time. It reads again after each change, also
+ *   during its run, to notice a trigger, a resumption or a stop ({@link NextRead}).
  *   <li>If the record must change, it queues for the lock of the job. It also does so while another client
  *   runs, because the next holder of the lock must record a lost run.
  *   <li>With the lock it reads again, and stores the changes on the condition that the record and the lock
@@ -38,11 +37,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobClaim {
     private static final long MILLISECOND_NANOS = 1_000_000;
-    private static final long REFRESH_NANOS = JobRecord.REFRESH_SECONDS * 1_000 * MILLISECOND_NANOS;
-    /** A little less than the time between two pings. */
-    private static final long POLL_NANOS = 900 * MILLISECOND_NANOS;
-    /** The jobs of one session together poll at most 20 times a second. */
-    private static final long POLL_NANOS_PER_JOB = 50 * MILLISECOND_NANOS;
 
     private enum Phase {
         /** Reads the record without the lock. */
@@ -68,16 +62,13 @@ public final class JobClaim {
     private final long begunNanos;
     private final long begunMillis;
     private final Claim lock;
+    private final NextRead nextRead;
     private final Backoff backoff = new Backoff();
-    /** The event that is being handled, and those that arrived meanwhile. */
-    private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
+    private final EventQueue events = new EventQueue();
 
     private Phase phase = Phase.SLEEPING;
     /** The current calls or timer. */
     private Step step = new Step();
-    private long nextMillis;
-    private long readNanos;
-    private long refreshedNanos;
     private boolean hasRead;
     private boolean jobExists;
     /** Since when the reads under the lock have failed; null while they succeed. */
@@ -109,8 +100,8 @@ public final class JobClaim {
      *
      * @param waitNanos how long to wait for a run, as in {@link Claim#request}
      */
-    public JobClaim(ClaimSession session, JobOwner owner, JobSettings settings, String identity,
-            long waitNanos) {
+    public JobClaim(ClaimSession session, JobWatches watches, JobOwner owner, JobSettings settings,
+            String identity, long waitNanos) {
         this.session = session;
         this.owner = owner;
         this.settings = settings;
@@ -119,36 +110,43 @@ public final class JobClaim {
         this.begunNanos = session.nowNanos();
         this.begunMillis = owner.nowMillis();
         this.lock = Claim.toLock(session, new LockEvents());
+        this.nextRead = new NextRead(session, owner, watches, () -> handle(this::changed));
     }
 
     // ---- from the owner and the session -------------------------------------------------------------------
 
     /** Asks for a run. */
     public void begin() {
-        handle(() -> enter(Phase.READING));
+        handle(() -> {
+            if (!isLimited()) {
+                nextRead.watch(); // most other claims end before they need a watch
+            }
+            enter(Phase.READING);
+        });
     }
 
     /**
-     * The client is alive. The claim looks at the clock only now, so a frozen client claims nothing.
+     * The client is alive: it has sent a ping, or has answered {@link JobOwner#wake}. A sleeping claim acts
+     * only now, so a frozen client claims nothing.
      *
      * @param jobs the number of claims of the session
      */
     public void pinged(int jobs) {
         handle(() -> {
-            long nowNanos = session.nowNanos();
             long nowMillis = owner.nowMillis(); // in every phase, so that a SteadyClock notices a jump
             if (phase == Phase.PAUSED) {
                 enter(Phase.UPDATING);
             } else if (phase == Phase.SLEEPING) {
-                isPoll = nowMillis < nextMillis && nowNanos - refreshedNanos < REFRESH_NANOS;
-                if (!isPoll || nowNanos - readNanos >= Math.max(POLL_NANOS, jobs * POLL_NANOS_PER_JOB)) {
+                nextRead.watch();
+                isPoll = !nextRead.isDue(nowMillis);
+                if (!isPoll || nextRead.needsPoll(jobs)) {
                     enter(Phase.READING);
+                } else {
+                    nextRead.setAlarm();
                 }
-            } else if (phase == Phase.RUNNING && signal == null && !isPoll
-                    && nowNanos - readNanos >= POLL_NANOS) {
-                isPoll = true;
-                enter(Phase.RUNNING);
-                step.read();
+            } else if (phase == Phase.RUNNING) {
+                nextRead.watch();
+                checkRun();
             }
         });
     }
@@ -197,30 +195,22 @@ public final class JobClaim {
     /** Stops a claim whose session ends. This stores and releases nothing. */
     public void stop() {
         phase = Phase.STOPPED;
+        events.stop();
         step.cancel.run(); // it keeps its request id, because no further call of the session should start
         cancelTimeLimit.run();
+        nextRead.stop();
         lock.stop();
     }
 
     // ---- phases -------------------------------------------------------------------------------------------
 
-    /** Handles one event at a time, because the owner and its calls may answer before they return. */
     private void handle(Runnable event) {
-        events.add(event);
-        if (events.size() > 1) {
-            return;
-        }
-        try {
-            for (; !events.isEmpty() && phase != Phase.STOPPED; events.remove()) {
-                events.element().run();
-            }
-        } finally {
-            events.clear();
-        }
+        events.handle(event);
     }
 
     private void enter(Phase next) {
         step.end();
+        nextRead.clearAlarm();
         if (phase == Phase.STOPPED) {
             return; // the owner has ended the session
         }
@@ -251,11 +241,31 @@ public final class JobClaim {
     private void sleep() {
         if (isLimited() && leftNanos() <= 0) {
             end(new Ending.NotDue());
-        } else if (isLimited()) {
+            return;
+        }
+        if (isLimited()) {
             step.after(leftNanos(), () -> {
                 isPoll = false;
                 enter(Phase.READING);
             });
+        }
+        nextRead.watch();
+        nextRead.setAlarm();
+    }
+
+    /** In the other phases, the claim reads anyway, or looks for a change before it sleeps. */
+    private void changed() {
+        if (phase == Phase.SLEEPING) {
+            nextRead.setAlarm();
+        }
+        checkRun();
+    }
+
+    private void checkRun() {
+        if (phase == Phase.RUNNING && signal == null && !isPoll && nextRead.needsCheck()) {
+            isPoll = true;
+            enter(Phase.RUNNING);
+            step.read();
         }
     }
 
@@ -275,7 +285,7 @@ public final class JobClaim {
         if (token != 0 && hasStarted) {
             end(new Ending.Lost());
         } else if (token != 0) {
-            nextMillis = 0;
+            nextRead.forget();
             enter(Phase.RELEASING);
         }
     }
@@ -301,6 +311,7 @@ public final class JobClaim {
         JobRecord record =
                 value.revision() == 0 ? RestoredJobs.absent(value.text()) : JobRecord.parse(value.text());
         hasRead = true;
+        nextRead.knows(value.revision());
         unreadableNanos = null;
         if (phase == Phase.RUNNING) {
             polled(record == null ? null : record.runningWith(token));
@@ -325,10 +336,13 @@ public final class JobClaim {
                 && wanted.runs().equals(record.runs()) && wanted.requests().equals(record.requests());
         boolean hasNoRun =
                 outcome == null && !isUncertain && (token == 0 || record.runningWith(token) == null);
-        boolean mayYield = hasNoRun && wouldStart(record, wanted) && value.revision() != yieldedRevision;
+        // Without the lock, it cannot know whether a run in the record is lost.
+        boolean wouldStart = wanted.isRunning() && (token != 0 || !record.isRunning());
+        boolean mayYield = hasNoRun && wouldStart && value.revision() != yieldedRevision;
         long nanos = mayYield ? Yield.nanos(record, wanted, client, owner.standing(), session::random) : 0;
         if (canWait || wanted.equals(record) && !isUncertain
                 || hasNoRun && owner.standing() == Standing.COPY) {
+            nextRead.plan(record, client, wanted.equals(record));
             current(record);
         } else if (nanos > 0) {
             yieldedRevision = value.revision();
@@ -339,26 +353,14 @@ public final class JobClaim {
         } else if (phase == Phase.READING) {
             enter(Phase.QUEUED);
         } else {
-            step.write(wanted, value.revision()); // the new revision also stops an earlier write
+            step.write(wanted, client, value.revision()); // the new revision also stops an earlier write
         }
-    }
-
-    /** Without the lock, it cannot know whether a run in the record is lost. */
-    private boolean wouldStart(JobRecord record, JobRecord wanted) {
-        return wanted.runs().stream().anyMatch(run -> run.outcome() == Outcome.RUNNING)
-                && (token != 0 || record.runs().stream().noneMatch(run -> run.outcome() == Outcome.RUNNING));
     }
 
     /** The cluster has this record, and it needs no change. */
     private void current(JobRecord record) {
         backoff.reset();
-        long repeatMillis = record.repeatMillis(owner.nowMillis() / 1_000);
-        nextMillis = record.requests().isPaused()
-                ? Long.MAX_VALUE
-                : Math.min(settings.schedule.next(record.mark()) * 1_000,
-                        repeatMillis > owner.nowMillis() ? repeatMillis : Long.MAX_VALUE);
-        readNanos = session.nowNanos();
-        refreshedNanos = isPoll ? refreshedNanos : readNanos;
+        nextRead.finished(isPoll);
         isPoll = false;
         Run run = record.runningWith(token);
         if (phase == Phase.READING) {
@@ -373,6 +375,8 @@ public final class JobClaim {
             hasReportedDelay = false;
             startedNanos = session.nowNanos();
             limitTime();
+            nextRead.watch();
+            checkRun(); // a stop may have followed the write
             owner.started(run);
         }
     }
@@ -388,12 +392,13 @@ public final class JobClaim {
     /** A poll during the run has ended, and has found that run or not. */
     private void polled(@Nullable Run run) {
         isPoll = false;
-        readNanos = session.nowNanos();
+        nextRead.finished(true);
         enter(Phase.RUNNING); // frees the request id
         if (run != null && run.details().isStopped()
                 && (settings.hasSignal() || run.details().stop() == Run.Stop.FORCED)) {
             signal(Signal.STOPPED, run.details().error());
         }
+        checkRun();
     }
 
     private void signal(Signal kind, String why) {
@@ -479,6 +484,7 @@ public final class JobClaim {
                 }
                 requestId = id;
                 long sentNanos = session.nowNanos();
+                nextRead.sent();
                 cancel = owner.read(value -> ifCurrent(() -> found(value)),
                         error -> ifCurrent(() -> readFailed(error, sentNanos)));
             }));
@@ -486,13 +492,15 @@ public final class JobClaim {
             session.window().begin(RequestWindow.Kind.SHORT, start);
         }
 
-        void write(JobRecord record, long revision) {
+        void write(JobRecord record, JobRecord.Client client, long revision) {
             isUncertain = true;
             cancel = owner.write(
                     new JobOwner.Write(record.text(), revision, token, requestId,
                             session.window().ackedBelow(requestId)),
-                    () -> ifCurrent(() -> {
+                    written -> ifCurrent(() -> {
                         isUncertain = false;
+                        nextRead.knows(written);
+                        nextRead.plan(record, client, record.planned(client).equals(record));
                         current(record);
                     }), this::fail);
         }
@@ -533,6 +541,9 @@ public final class JobClaim {
                 token = granted;
                 unreadableNanos = null;
                 enter(owner.isAwake() ? Phase.UPDATING : Phase.PAUSED);
+                if (phase == Phase.PAUSED && owner.canWake()) {
+                    owner.wake();
+                }
             });
         }
 

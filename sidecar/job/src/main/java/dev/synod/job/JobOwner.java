@@ -4,6 +4,7 @@ import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.Standing;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * Makes the calls of one {@link JobClaim}, and receives its events. Each method may call the claim. A method
@@ -28,8 +29,29 @@ public interface JobOwner {
     /** Sends a linearizable read. */
     Runnable read(Consumer<Value> answered, Consumer<CallError> failed);
 
-    /** Sends a write. If the key has another revision, it fails with the reason REVISION_MISMATCH. */
-    Runnable write(Write write, Runnable stored, Consumer<CallError> failed);
+    /**
+     * Sends a write, whose result is the new revision. If the key has another revision than the write names,
+     * it fails with the reason REVISION_MISMATCH.
+     */
+    Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed);
+
+    /** Returns the name of the job as {@code NAMESPACE/NAME}. */
+    String storedName();
+
+    /** Watches the record. The watch lasts until it is cancelled or fails, also after the claim has ended. */
+    Runnable watch(JobWatches.Events events);
+
+    /**
+     * The same for the records of all jobs whose stored names begin with {@code folder}. If the client may
+     * not read all of them, the watch ends without a call that would be denied.
+     */
+    Runnable watchFolder(String folder, JobWatches.Events events);
+
+    /** Returns whether the client answers {@link #wake}. Otherwise the claim waits for its next ping. */
+    boolean canWake();
+
+    /** Asks the client for a sign of life. Its answer leads to {@link JobClaim#pinged}. */
+    void wake();
 
     /** Returns the time of day, which may be wrong and may jump. */
     long nowMillis();

@@ -1,6 +1,7 @@
 package dev.synod.job;
 
 import dev.synod.claim.Standing;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,8 +15,20 @@ final class Yield {
     private static final long UNREADY_SECONDS_WITH_SCHEDULER = 1;
     /** Twice the longest wait after a failure, because the delays of retries take up to half of a period. */
     private static final long SECONDS_PER_START = 4;
+    /** More than the clocks and the distances in a usual cluster differ. */
+    private static final long TURN_MILLIS_MAX = 25;
 
     private Yield() {}
+
+    /**
+     * How long after a planned time a client that waits for it begins. The time grows with its share of the
+     * recorded runs, so that the replica with the earliest clock or the nearest member does not get all.
+     */
+    static long turnMillis(JobRecord record, JobRecord.Client client) {
+        List<Run> started = record.runs().stream().filter(run -> run.attempt() > 0).toList();
+        long own = started.stream().filter(run -> run.identity().equals(client.identity())).count();
+        return own == 0 || client.hasOwnScheduler() ? 0 : TURN_MILLIS_MAX * own / started.size();
+    }
 
     /**
      * Returns 0 if the client can start the run at once.

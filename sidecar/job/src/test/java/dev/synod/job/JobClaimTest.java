@@ -37,9 +37,9 @@ final class JobClaimTest {
         return job.record().state(job.now);
     }
 
-    /** A run takes twelve steps, from its first read to the release of the lock. */
+    /** More than a run takes, from its first read to the release of the lock. */
     static IntStream steps() {
-        return IntStream.rangeClosed(0, 14);
+        return IntStream.rangeClosed(0, 18);
     }
 
     /** Makes the first time due, and lets its clients take some steps. */

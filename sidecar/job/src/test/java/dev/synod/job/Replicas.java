@@ -11,17 +11,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The clients of one job, and its lock and value. Requests and responses travel one step at a time. */
 final class Replicas {
     static final long SECOND_NANOS = 1_000_000_000;
+    static final long MILLISECOND_NANOS = 1_000_000;
+    static final String NAME = "team/job";
     static final long START = Instant.parse("2030-01-01T00:00:00Z").getEpochSecond();
     static final CallError UNKNOWN_OUTCOME = new CallError("UNAVAILABLE", "NO_LEADER", "", true, null);
 
     /** The runs that clients were told to start. */
     final List<Run> starts = new ArrayList<>();
+    /** The folders for which a watch was requested. */
+    final List<String> folders = new ArrayList<>();
     JobOwner.Value value = new JobOwner.Value("", 0);
     long now = START;
     /** Replaces the handling of the next write. It gets the action that applies the write. */
@@ -31,12 +36,17 @@ final class Replicas {
     /** Fails all reads. */
     @Nullable CallError readError;
     boolean hasQuorum = true;
+    boolean refusesWatches;
+    int reads;
     LongSupplier random = () -> 0;
 
     private final List<Replica> all = new ArrayList<>();
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
     private final List<Waiter> queue = new ArrayList<>();
     private final List<Timer> timers = new ArrayList<>();
+    private final List<JobWatches.Events> watches = new ArrayList<>();
+    /** The time since the beginning of the current second. */
+    private long millis;
     private long revision;
     private long token;
 
@@ -80,11 +90,37 @@ final class Replicas {
 
     void store(String text) {
         value = new JobOwner.Value(text, ++revision);
+        reportChange();
+    }
+
+    private void reportChange() {
+        long changed = revision;
+        watches.forEach(watch -> report(watch, () -> watch.changed(NAME, changed)));
+    }
+
+    private void report(JobWatches.Events watch, Runnable event) {
+        steps.add(() -> {
+            if (watches.contains(watch)) {
+                event.run();
+            }
+        });
+    }
+
+    void endWatches() {
+        List<JobWatches.Events> ended = List.copyOf(watches);
+        watches.clear();
+        ended.forEach(JobWatches.Events::ended);
+    }
+
+    int watchCount() {
+        return watches.size();
     }
 
     void delete() {
         JobRecord rest = record().deleted(now);
-        value = rest == null ? new JobOwner.Value("", 0) : new JobOwner.Value(rest.text(), ++revision);
+        revision++;
+        value = rest == null ? new JobOwner.Value("", 0) : new JobOwner.Value(rest.text(), revision);
+        reportChange();
     }
 
     /** Returns whether the record has changed. */
@@ -124,11 +160,34 @@ final class Replicas {
     /** Lets one second pass, and the clients ping. */
     void tick() {
         now++;
-        List<Timer> due = timers.stream().filter(timer -> timer.atNanos <= now * SECOND_NANOS).toList();
-        timers.removeAll(due);
-        due.forEach(timer -> timer.task.run());
+        runTimers();
+        ping();
+    }
+
+    private void ping() {
         all.stream().filter(replica -> replica.claim != null && !replica.isFrozen)
                 .forEach(replica -> replica.claim().pinged(1));
+    }
+
+    private void runTimers() {
+        long nanos = now * SECOND_NANOS + millis * MILLISECOND_NANOS;
+        List<Timer> due = timers.stream().filter(timer -> timer.atNanos <= nanos).toList();
+        timers.removeAll(due);
+        due.forEach(timer -> timer.task.run());
+    }
+
+    /** Lets the time pass in milliseconds. The clients ping in the middle of each second. */
+    void passMillis(long count) {
+        settle();
+        for (long i = 0; i < count; i++) {
+            millis = (millis + 1) % 1_000;
+            now += millis == 0 ? 1 : 0;
+            runTimers();
+            if (millis == 500) {
+                ping();
+            }
+            settle();
+        }
     }
 
     void pass(long seconds) {
@@ -162,6 +221,11 @@ final class Replicas {
         final List<CallError> delays = new ArrayList<>();
         final List<CallError> doubts = new ArrayList<>();
         long skewSeconds;
+        long skewMillis;
+        /** Otherwise it is a client that only pings. */
+        boolean answersWake;
+        int wakes;
+        String name = NAME;
         /** Whether its sidecar is a member, which has no other clock to compare with. */
         boolean isMember;
         boolean isFrozen;
@@ -172,6 +236,7 @@ final class Replicas {
         final JobSettings settings;
         private final SteadyClock clock = new SteadyClock();
         private final RequestWindow window = new RequestWindow(8);
+        private final JobWatches ownWatches = new JobWatches(this);
         private @Nullable JobClaim claim;
         private boolean loops;
 
@@ -185,7 +250,7 @@ final class Replicas {
         }
 
         Replica hold(long waitNanos) {
-            claim = new JobClaim(this, this, settings, identity, waitNanos);
+            claim = new JobClaim(this, ownWatches, this, settings, identity, waitNanos);
             claim.begin();
             return this;
         }
@@ -237,6 +302,7 @@ final class Replicas {
         @Override
         public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
             steps.add(() -> {
+                reads++;
                 Value read = value;
                 clock.compare((now + (isMember ? skewSeconds : 0)) * 1_000, nowNanos());
                 CallError error = readError;
@@ -246,14 +312,50 @@ final class Replicas {
         }
 
         @Override
-        public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+        public Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed) {
             Fault fault = nextWrite;
             nextWrite = null;
             steps.add(() -> {
                 CallError error = fault == null ? apply(write) : fault.strike(() -> apply(write));
-                steps.add(error == null ? stored : () -> failed.accept(error));
+                long written = revision;
+                steps.add(error == null ? () -> stored.accept(written) : () -> failed.accept(error));
             });
             return () -> {};
+        }
+
+        @Override
+        public String storedName() {
+            return name;
+        }
+
+        @Override
+        public Runnable watch(JobWatches.Events events) {
+            if (refusesWatches) {
+                events.ended();
+            } else {
+                watches.add(events);
+                report(events, events::started);
+            }
+            return () -> watches.remove(events);
+        }
+
+        @Override
+        public Runnable watchFolder(String folder, JobWatches.Events events) {
+            folders.add(folder);
+            return watch(events);
+        }
+
+        @Override
+        public boolean canWake() {
+            return answersWake;
+        }
+
+        @Override
+        public void wake() {
+            wakes++;
+            if (!isFrozen) {
+                steps.add(() -> claim().pinged(1));
+            }
         }
 
         private @Nullable CallError apply(Write write) {
@@ -271,7 +373,7 @@ final class Replicas {
 
         @Override
         public long nowMillis() {
-            return clock.millis((now + skewSeconds) * 1_000, nowNanos());
+            return clock.millis((now + skewSeconds) * 1_000 + millis + skewMillis, nowNanos());
         }
 
         @Override
@@ -345,7 +447,7 @@ final class Replicas {
 
         @Override
         public long nowNanos() {
-            return now * SECOND_NANOS;
+            return now * SECOND_NANOS + millis * MILLISECOND_NANOS;
         }
 
         @Override

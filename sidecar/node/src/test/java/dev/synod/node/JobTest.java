@@ -286,12 +286,94 @@ final class JobTest {
         assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_STOPPED);
     }
 
+    private HoldLines connectWakeful(String... headers) throws Exception {
+        HoldLines client = connect(headers);
+        client.send("{'open':{'ttl':'3600s','answersWake':true}}");
+        client.next("opened");
+        return client;
+    }
+
+    /** Answers each wake until a line of this kind arrives. It sends no ping. */
+    private static JsonObject wakeUntil(HoldLines client, String kind) throws IOException {
+        JsonObject line = client.next();
+        for (; line.has("wake"); line = client.next()) {
+            client.send("{'awake':{}}");
+        }
+        assertThat(line.keySet()).as(line.toString()).containsExactly(kind);
+        return line.getAsJsonObject(kind);
+    }
+
+    @Test
+    void aClientThatAnswersWakeGetsItsRunAndItsStopWithoutAPing() throws Exception {
+        HoldLines client = connectWakeful();
+        client.hold(1, "'job':{'name':'@other/tick','schedule':'@every 2s'},'jobControl':true");
+
+        Instant planned = Instant.parse(wakeUntil(client, "granted").get("planned").getAsString());
+        assertThat(planned).isBeforeOrEqualTo(Instant.now());
+
+        control("@other/tick", JobAction.JOB_ACTION_STOP);
+        assertThat(wakeUntil(client, "stop").get("reason").getAsString()).isEqualTo("STOPPED");
+    }
+
+    @Test
+    void aClientThatDoesNotAnswerWakeLeavesTheRunToAnother() throws Exception {
+        String job = "'job':{'name':'tick','schedule':'@every 2s'}";
+        HoldLines frozen = connectWakeful();
+        frozen.hold(1, job);
+        frozen.next("wake");
+        HoldLines other = connectWakeful();
+
+        other.hold(1, job);
+
+        wakeUntil(other, "granted");
+        assertThat(job("tick").getRunsList()).filteredOn(run -> run.getAttempt() > 0).hasSize(1);
+    }
+
+    @Test
+    void triggersReachMoreJobsThanAConnectionHasWatchesUnderARuleForTheirPrefix() throws Exception {
+        Path tokens = Files.createDirectory(folder.resolve("clients"));
+        Files.writeString(tokens.resolve("billing"), "of-billing");
+        Path rules = Files.writeString(folder.resolve("rules"), """
+                container:billing read,write,hold default/billing/
+                agent:default     read,write,hold default/billing/
+                """);
+        sidecar = new WholeMember(form, folder,
+                Map.of(Setting.CLIENT_TOKENS, tokens.toString(), Setting.ACCESS_FILE, rules.toString()));
+        Channel billing = withToken("of-billing");
+        HoldLines client = connectWakeful("Authorization: Bearer of-billing");
+        int jobs = 300;
+        for (int id = 1; id <= jobs; id++) {
+            client.hold(id, "'job':{'name':'billing/%s-job',%s}".formatted(id, RARELY));
+        }
+
+        for (int id : List.of(1, jobs)) {
+            String name = "billing/%s-job".formatted(id);
+            until(() -> {
+                client.send("{'awake':{}}");
+                return list(billing, ListJobsRequest.newBuilder().setPrefix(name)).getJobsCount() > 0;
+            });
+            JobServiceGrpc.newBlockingStub(billing).controlJob(ControlJobRequest.newBuilder()
+                    .setName(name).setAction(JobAction.JOB_ACTION_TRIGGER).build());
+            assertThat(wakeUntil(client, "granted").get("id").getAsInt()).isEqualTo(id);
+        }
+    }
+
+    private Channel withToken(String token) {
+        var headers = new Metadata();
+        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + token);
+        return ClientInterceptors.intercept(sidecar.channel,
+                MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
     @Test
     void aForcedStopFreesTheLockOfARunThatDoesNotEnd() throws Exception {
         for (String fields : List.of(",'jobControl':true", "")) {
             HoldLines client = connect().open("web");
             trigger(client, fields);
             control("report", JobAction.JOB_ACTION_STOP);
+            if (!fields.isEmpty()) {
+                client.next("stop");
+            }
             assertThat(job("report").getRuns(0).getOutcome()).isEqualTo(JobOutcome.JOB_OUTCOME_RUNNING);
 
             control("report", JobAction.JOB_ACTION_FORCE_STOP);
@@ -403,10 +485,7 @@ final class JobTest {
             run(sales.open("sales"), "sales/report", "SUCCEEDED");
         }
         HoldLines client = connect("Authorization: Bearer of-billing").open("billing");
-        var headers = new Metadata();
-        headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer of-billing");
-        Channel billing = ClientInterceptors.intercept(sidecar.channel,
-                MetadataUtils.newAttachHeadersInterceptor(headers));
+        Channel billing = withToken("of-billing");
 
         run(client, "billing/report", "SUCCEEDED");
 

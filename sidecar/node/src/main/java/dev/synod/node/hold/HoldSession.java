@@ -15,6 +15,7 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.job.JobWatches;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
@@ -40,6 +41,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     private final long patienceNanos;
     private final RequestWindow window = new RequestWindow(REPLIES_MAX);
     private final SetQueue sets = new SetQueue(this);
+    private final JobWatches jobWatches = new JobWatches(this);
     private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
     /** The call that creates or closes the session. */
     private @Nullable LocalStream<?, ?> command;
@@ -117,6 +119,14 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     /** Whether the session accepts pings and holds. */
     boolean isOpen() {
         return isOpen && !isClosing;
+    }
+
+    boolean answersWake() {
+        return open.getAnswersWake();
+    }
+
+    JobWatches jobWatches() {
+        return jobWatches;
     }
 
     SetQueue sets() {

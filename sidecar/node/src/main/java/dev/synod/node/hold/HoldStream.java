@@ -33,6 +33,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,11 +70,14 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     /** The hash codes of the last warnings. A job has a new hold for each run, but is warned only once. */
     private final ArrayDeque<Integer> warnings = new ArrayDeque<>(0);
     private final StreamGroups groups = new StreamGroups();
+    /** The jobs that wait for the answer to a wake. */
+    private final Set<JobHold> waking = new LinkedHashSet<>(0);
     private @Nullable HoldSession session;
     private long owners;
     private long heardNanos;
     private long pingedNanos = System.nanoTime();
     private boolean hasJobs;
+    private boolean isWakeUnanswered;
     private boolean reading;
     private boolean halfClosed;
     private boolean over;
@@ -155,6 +159,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case HOLD -> hold(request.getHold());
             case DROP -> drop(request.getDrop());
             case CLOSE -> close();
+            case AWAKE -> awake();
             case MESSAGE_NOT_SET ->
                     fail(Errors.malformed("a message of Hold is empty; set ping, hold, drop or close"));
         }
@@ -189,6 +194,13 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                 }
             }
         }
+    }
+
+    private void awake() {
+        List<JobHold> jobs = List.copyOf(waking);
+        waking.clear();
+        isWakeUnanswered = false;
+        jobs.forEach(job -> job.pinged(byOwner.size()));
     }
 
     private LocalClient client(String token) {
@@ -483,6 +495,15 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
     }
 
+    /** Asks the client for a sign of life. All jobs that ask until its answer share one message. */
+    void wake(JobHold job) {
+        waking.add(job);
+        if (!isWakeUnanswered) {
+            isWakeUnanswered = true;
+            send(HoldResponse.newBuilder().setWake(HoldResponse.Wake.getDefaultInstance()));
+        }
+    }
+
     /** Sends a warning about its work, unless the client has got it recently. */
     void warn(String message) {
         if (!warnings.contains(message.hashCode())) {
@@ -507,6 +528,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     void forget(Hold hold) {
         if (byOwner.remove(hold.owner, hold)) {
             memory.giveBack(hold);
+            waking.remove(hold);
         }
     }
 
@@ -541,5 +563,6 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         byOwner.values().forEach(memory::giveBack);
         byOwner.clear();
         byId.clear();
+        waking.clear();
     }
 }

@@ -21,6 +21,7 @@ import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
+import dev.synod.job.JobWatches;
 import dev.synod.job.Report;
 import dev.synod.job.RestoredJobs;
 import dev.synod.job.Run;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** The hold of a job: passes the client's messages to a {@link JobClaim}, and answers them. */
 final class JobHold extends Hold implements JobOwner {
@@ -42,7 +44,8 @@ final class JobHold extends Hold implements JobOwner {
     JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
             JobSettings settings) {
         super(stream, client, request, owner);
-        this.claim = new JobClaim(stream.session(), this, settings, stream.session().identity(), waitNanos());
+        this.claim = new JobClaim(stream.session(), stream.session().jobWatches(), this, settings,
+                stream.session().identity(), waitNanos());
         warn(settings.warning());
     }
 
@@ -164,15 +167,42 @@ final class JobHold extends Hold implements JobOwner {
     }
 
     @Override
-    public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+    public Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed) {
         var put = PutValueRequest.newBuilder().setNamespace(stream.session().namespace())
                 .setSessionId(stream.session().id()).setKey(key())
                 .setValue(ByteString.copyFromUtf8(write.text())).setIfModRevision(write.revision());
         put.getRequestBuilder().setRequestId(write.requestId()).setAckedBelow(write.ackedBelow());
         put.addFencesBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName(name())
                 .setFencingToken(write.token());
-        return call(ValueServiceGrpc.getPutValueMethod(), put.build(), false, response -> stored.run(),
+        return call(ValueServiceGrpc.getPutValueMethod(), put.build(), false,
+                response -> stored.accept(response.getRevision()),
                 failure -> failed.accept(ClaimCalls.error(failure)));
+    }
+
+    @Override
+    public String storedName() {
+        return stream.session().stored(name());
+    }
+
+    /** It does not use {@link #caller}, so that the first read still checks the token. */
+    @Override
+    public Runnable watch(JobWatches.Events events) {
+        return new RecordWatch(client, storedName(), events).ofJob();
+    }
+
+    @Override
+    public Runnable watchFolder(String folder, JobWatches.Events events) {
+        return new RecordWatch(client, folder, events).ofFolder();
+    }
+
+    @Override
+    public boolean canWake() {
+        return stream.session().answersWake();
+    }
+
+    @Override
+    public void wake() {
+        stream.wake(this);
     }
 
     @Override

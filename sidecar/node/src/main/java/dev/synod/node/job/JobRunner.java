@@ -60,7 +60,7 @@ final class JobRunner implements RunnerHost {
         this.job = job;
         this.requests = new JobRequests(job, settings, loops);
         this.leading = leading;
-        this.open = open;
+        this.open = open.toBuilder().setAnswersWake(true).build();
         this.client = client;
         this.loops = loops;
         this.rules = new HttpRunner(job, this);
@@ -143,6 +143,8 @@ final class JobRunner implements RunnerHost {
                 }
             }
             case WARNING -> warn(message.getWarning().getMessage());
+            case WAKE -> Objects.requireNonNull(session)
+                    .send(HoldRequest.newBuilder().setAwake(HoldRequest.Awake.getDefaultInstance()));
             case ENDED -> rules.holdEnded(message.getEnded().getReason(), message.getEnded().getMessage());
             case OPENED, PONG, MESSAGE_NOT_SET -> {}
         }

@@ -111,7 +111,7 @@ final class AgentProcess implements Sidecar {
             }
             case AgentEffect.Answer(long call, Frame.KeyChange changed) -> {
                 Served watch = Objects.requireNonNull(served.get(call));
-                watch.client.socket.send(new Frame.KeyChange(watch.id, changed.change()));
+                watch.client.socket.send(new Frame.KeyChange(watch.id, changed.change(), changed.revision()));
             }
             case AgentEffect.Answer e ->
                     answer(Objects.requireNonNull(served.get(e.call())), (Frame.Answer) e.answer());

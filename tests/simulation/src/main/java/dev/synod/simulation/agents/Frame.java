@@ -97,8 +97,8 @@ sealed interface Frame {
     /** A message of the watch of a group. */
     record View(long id, GroupView view) implements Frame, Opaque {}
 
-    /** A message of the watch of a key, with its first change. */
-    record KeyChange(long id, KeyClaim.Change change) implements Frame, Opaque {}
+    /** A message of the watch of a key, with its first change and its last revision. */
+    record KeyChange(long id, KeyClaim.Change change, long revision) implements Frame, Opaque {}
 
     /** The end of a call or a stream. The error has no meaning if it was completed. */
     record End(long id, Ending ending, CallError error) implements Frame, Opaque {

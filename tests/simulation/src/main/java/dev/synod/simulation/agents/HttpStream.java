@@ -10,6 +10,7 @@ import dev.synod.job.Report;
 import dev.synod.job.Run;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** A model of the stream {@code Hold} between an {@link HttpRunner} and its {@link JobClaim}s. */
@@ -76,7 +77,8 @@ final class HttpStream extends JobClient {
             holds++;
             run = null;
             heldNanos = application.nowNanos();
-            claim = new JobClaim(application, this, settings, application.pod().toString(), Claim.UNLIMITED);
+            claim = new JobClaim(application, watches, this, settings, application.pod().toString(),
+                    Claim.UNLIMITED);
             claim.begin();
         }
     }
@@ -106,7 +108,7 @@ final class HttpStream extends JobClient {
     }
 
     @Override
-    public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+    public Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed) {
         return super.write(write, stored, error -> {
             if (error.needsRepair()) {
                 agent.oracle().wasRefused(write);
@@ -118,6 +120,16 @@ final class HttpStream extends JobClient {
     @Override
     public long nowMillis() {
         return trueMillis();
+    }
+
+    @Override
+    public boolean canWake() {
+        return true;
+    }
+
+    @Override
+    public void wake() {
+        answerWake(0);
     }
 
     @Override

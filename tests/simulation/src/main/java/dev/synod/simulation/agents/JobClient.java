@@ -7,6 +7,7 @@ import dev.synod.claim.Standing;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
+import dev.synod.job.JobWatches;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
@@ -21,16 +22,19 @@ import dev.synod.state.Request;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the calls of the production {@link JobClaim} in the session of an {@link Application}. */
 abstract class JobClient implements JobOwner {
     private static final long EPOCH_MILLIS = 1_900_000_000_000L;
+    private static final long FROM_NOW = -1;
     private static final Operation READ = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
     private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
 
     final Pods pods;
     final Application application;
+    final JobWatches watches;
     /** The number of its claims so far. */
     long holds;
     @Nullable JobClaim claim;
@@ -38,6 +42,7 @@ abstract class JobClient implements JobOwner {
     JobClient(Pods pods, Application application) {
         this.pods = pods;
         this.application = application;
+        this.watches = new JobWatches(application);
     }
 
     /** Whether it considers itself the only client that runs the job. */
@@ -79,16 +84,48 @@ abstract class JobClient implements JobOwner {
     }
 
     @Override
-    public Runnable write(Write write, Runnable stored, Consumer<CallError> failed) {
+    public Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed) {
         var request = new Request(application.session(), write.requestId(), write.ackedBelow());
         var fence = new Fence(Domain.LOCK, JobOracle.NAME, write.token());
         return commit(put(request, write.text(), write.revision(), List.of(fence)), committed -> {
             if (committed.succeeded()) {
-                stored.run();
+                stored.accept(committed.revision());
             } else {
                 failed.accept(MISMATCH);
             }
         }, failed);
+    }
+
+    @Override
+    public String storedName() {
+        return JobOracle.NAME;
+    }
+
+    @Override
+    public Runnable watch(JobWatches.Events events) {
+        return application.call(new Frame.WatchKey(0, JobOracle.KEY, FROM_NOW), frame -> {
+            if (frame instanceof Frame.KeyChange change && change.revision() == 0) {
+                events.started();
+            } else if (frame instanceof Frame.KeyChange change) {
+                events.changed(storedName(), change.revision());
+            } else if (frame instanceof Frame.End) {
+                events.ended();
+            }
+        });
+    }
+
+    @Override
+    public Runnable watchFolder(String folder, JobWatches.Events events) {
+        throw new IllegalStateException("a session of the model has only one job");
+    }
+
+    /** Answers a wake after this time. */
+    void answerWake(long nanos) {
+        application.pod().after(nanos, () -> {
+            if (claim != null) {
+                claim.pinged(1);
+            }
+        });
     }
 
     private static Command.Commit put(Request request, String text, long revision, List<Fence> fences) {

@@ -32,6 +32,8 @@ final class JobWorker extends JobClient {
 
     private final JobOracle oracle;
     private final SteadyClock clock = new SteadyClock();
+    /** False for a client of an earlier release. */
+    private final boolean canWake;
     private long skewMillis;
     /** The run whose work it is doing. */
     private @Nullable Run run;
@@ -44,6 +46,7 @@ final class JobWorker extends JobClient {
     JobWorker(Pods pods, Application application, JobOracle oracle) {
         super(pods, application);
         this.oracle = oracle;
+        this.canWake = pods.random().chance(0.8);
         setClock();
         pingLater();
     }
@@ -99,7 +102,7 @@ final class JobWorker extends JobClient {
             holds++;
             isDropped = false;
             isSignalled = false;
-            claim = new JobClaim(application, this,
+            claim = new JobClaim(application, watches, this,
                     JobSettings.of("@every " + JobOracle.PERIOD_SECONDS + "s", "", 10, JobOracle.ATTEMPTS)
                             .with(pods.hasBadMinority() ? LONG_TIME_LIMIT_MILLIS : TIME_LIMIT_MILLIS,
                                     JobOracle.RETRIES),
@@ -174,6 +177,18 @@ final class JobWorker extends JobClient {
     @Override
     public long nowMillis() {
         return clock.millis(trueMillis() + skewMillis, application.nowNanos());
+    }
+
+    @Override
+    public boolean canWake() {
+        return canWake;
+    }
+
+    @Override
+    public void wake() {
+        if (pods.random().chance(0.9)) {
+            answerWake(pods.random().below(5 * MILLISECOND_NANOS));
+        }
     }
 
     @Override

@@ -237,7 +237,8 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                         watch(f.id(), new WatchTarget.OfGroup(f.name()), _ -> show(f));
                 case Frame.WatchKey f -> watch(f.id(),
                         new WatchTarget.Values(KeyRange.of(f.key()), f.afterRevision() + 1),
-                        notice -> socket.send(new Frame.KeyChange(f.id(), firstChange(notice))));
+                        notice -> socket.send(new Frame.KeyChange(f.id(), firstChange(notice),
+                                notice instanceof WatchNotice.Changes changes ? changes.revision() : 0)));
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {
                     List.copyOf(streams.values())

@@ -1,0 +1,160 @@
+package dev.synod.job;
+
+import dev.synod.claim.ClaimSession;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches by which the claims of one session learn that their records have changed. All methods run on
+ * the event loop of the session.
+ *
+ * <p>A job has a watch of its own, which needs no other right than the job does. Members allow only some
+ * thousand watches, so further jobs share one for each folder: their names up to the first slash, or else the
+ * namespace. A claim without a working watch must poll.
+ */
+public final class JobWatches {
+    /** Stands for changes that a watch has not seen. */
+    static final long UNKNOWN_REVISION = Long.MAX_VALUE;
+    static final int SINGLE_MAX = 16;
+    static final int FOLDERS_MAX = 16;
+    /** A watch that was refused is not requested again for this time. */
+    private static final long REFUSED_NANOS = 10_000_000_000L;
+
+    private final ClaimSession session;
+    private final Map<String, Watch> singles = new HashMap<>(0);
+    private final Map<String, Watch> folders = new HashMap<>(0);
+
+    /** Receives the events of one call for a watch, until that is cancelled. */
+    public interface Events {
+        /** All later changes will be reported. */
+        void started();
+
+        /** The record of the job {@code NAMESPACE/NAME} was written or deleted at this revision. */
+        void changed(String name, long revision);
+
+        /** The watch was refused, or has ended. */
+        void ended();
+    }
+
+    /** Creates an instance without watches. */
+    public JobWatches(ClaimSession session) {
+        this.session = session;
+    }
+
+    /** Returns a follower that does nothing until it is renewed. {@code changed} receives revisions. */
+    Follower follower(JobOwner owner, LongConsumer changed) {
+        return new Follower(owner, changed);
+    }
+
+    /** The part of one claim in a watch. */
+    final class Follower {
+        private final JobOwner owner;
+        private final LongConsumer changed;
+        private @Nullable Watch watch;
+
+        private Follower(JobOwner owner, LongConsumer changed) {
+            this.owner = owner;
+            this.changed = changed;
+        }
+
+        /** Whether each change is reported. When that begins, {@link #UNKNOWN_REVISION} is reported. */
+        boolean isWatching() {
+            return watch != null && watch.isStarted;
+        }
+
+        /** Joins a watch if there is room, and opens it again if it has ended. */
+        void renew() {
+            if (watch == null) {
+                watch = watchFor(owner.storedName());
+                if (watch == null) {
+                    return;
+                }
+                watch.followers.computeIfAbsent(owner.storedName(), _ -> new ArrayList<>(1)).add(this);
+                if (watch.isStarted) {
+                    changed.accept(UNKNOWN_REVISION);
+                    return;
+                }
+            }
+            watch.open(owner);
+        }
+
+        void leave() {
+            Watch left = watch;
+            watch = null;
+            if (left != null) {
+                left.remove(this);
+            }
+        }
+    }
+
+    private @Nullable Watch watchFor(String name) {
+        int namespaceEnd = name.indexOf('/');
+        String folder = name.substring(0, Math.max(namespaceEnd, name.indexOf('/', namespaceEnd + 1)) + 1);
+        Watch shared = folders.get(folder);
+        if (shared != null && shared.isStarted) {
+            return shared;
+        }
+        if (singles.size() < SINGLE_MAX || singles.containsKey(name)) {
+            return singles.computeIfAbsent(name, _ -> new Watch(name, false));
+        }
+        return shared == null && folders.size() < FOLDERS_MAX
+                ? folders.computeIfAbsent(folder, _ -> new Watch(folder, true))
+                : shared;
+    }
+
+    private final class Watch implements Events {
+        private final String name;
+        private final boolean isFolder;
+        /** By the name of the job. */
+        private final Map<String, List<Follower>> followers = new HashMap<>(2);
+        private Runnable cancel = () -> {};
+        private boolean isOpen;
+        private boolean isStarted;
+        private long openAtNanos = session.nowNanos();
+
+        Watch(String name, boolean isFolder) {
+            this.name = name;
+            this.isFolder = isFolder;
+        }
+
+        void open(JobOwner owner) {
+            if (!isOpen && session.nowNanos() - openAtNanos >= 0) {
+                isOpen = true;
+                cancel = isFolder ? owner.watchFolder(name, this) : owner.watch(this);
+            }
+        }
+
+        void remove(Follower follower) {
+            followers.computeIfPresent(follower.owner.storedName(),
+                    (_, all) -> all.remove(follower) && all.isEmpty() ? null : all);
+            if (followers.isEmpty()) {
+                (isFolder ? folders : singles).remove(name);
+                cancel.run();
+            }
+        }
+
+        @Override
+        public void started() {
+            isStarted = true;
+            followers.keySet().stream().sorted().toList().forEach(job -> changed(job, UNKNOWN_REVISION));
+        }
+
+        @Override
+        public void changed(String job, long revision) {
+            for (Follower follower : List.copyOf(followers.getOrDefault(job, List.of()))) {
+                follower.changed.accept(revision);
+            }
+        }
+
+        @Override
+        public void ended() {
+            openAtNanos = session.nowNanos() + (isStarted ? 0 : REFUSED_NANOS);
+            isOpen = false;
+            isStarted = false;
+        }
+    }
+}
