@@ -482,7 +482,9 @@ type CheckAccessResponse struct {
 	// Whether the client may do it at this moment.
 	Allowed bool `protobuf:"varint,1,opt,name=allowed,proto3" json:"allowed,omitempty"`
 	// A sentence that says which client it is, what it may do, and where that is configured.
-	Reason        string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
+	// Whether it is allowed only because the rules are audited, and not enforced. Members before 0.11.0 never set it.
+	OnlyAudited   bool `protobuf:"varint,3,opt,name=only_audited,json=onlyAudited,proto3" json:"only_audited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -531,6 +533,13 @@ func (x *CheckAccessResponse) GetReason() string {
 	return ""
 }
 
+func (x *CheckAccessResponse) GetOnlyAudited() bool {
+	if x != nil {
+		return x.OnlyAudited
+	}
+	return false
+}
+
 var File_synod_coordination_v1_access_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_access_service_proto_rawDesc = "" +
@@ -554,10 +563,11 @@ const file_synod_coordination_v1_access_service_proto_rawDesc = "" +
 	"\x12CheckAccessRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12/\n" +
 	"\x04verb\x18\x02 \x01(\x0e2\x1b.synod.coordination.v1.VerbR\x04verb\x12\x12\n" +
-	"\x04name\x18\x03 \x01(\tR\x04name\"G\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\"j\n" +
 	"\x13CheckAccessResponse\x12\x18\n" +
 	"\aallowed\x18\x01 \x01(\bR\aallowed\x12\x16\n" +
-	"\x06reason\x18\x02 \x01(\tR\x06reason*o\n" +
+	"\x06reason\x18\x02 \x01(\tR\x06reason\x12!\n" +
+	"\fonly_audited\x18\x03 \x01(\bR\vonlyAudited*o\n" +
 	"\x04Verb\x12\x14\n" +
 	"\x10VERB_UNSPECIFIED\x10\x00\x12\r\n" +
 	"\tVERB_READ\x10\x01\x12\x0e\n" +

@@ -35,6 +35,7 @@ type HoldRequest struct {
 	//	*HoldRequest_Hold_
 	//	*HoldRequest_Drop_
 	//	*HoldRequest_Close_
+	//	*HoldRequest_Awake_
 	Message       isHoldRequest_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -122,6 +123,15 @@ func (x *HoldRequest) GetClose() *HoldRequest_Close {
 	return nil
 }
 
+func (x *HoldRequest) GetAwake() *HoldRequest_Awake {
+	if x != nil {
+		if x, ok := x.Message.(*HoldRequest_Awake_); ok {
+			return x.Awake
+		}
+	}
+	return nil
+}
+
 type isHoldRequest_Message interface {
 	isHoldRequest_Message()
 }
@@ -151,6 +161,11 @@ type HoldRequest_Close_ struct {
 	Close *HoldRequest_Close `protobuf:"bytes,5,opt,name=close,proto3,oneof"`
 }
 
+type HoldRequest_Awake_ struct {
+	// Sent at once for each wake, by the code that also sends the pings.
+	Awake *HoldRequest_Awake `protobuf:"bytes,6,opt,name=awake,proto3,oneof"`
+}
+
 func (*HoldRequest_Open_) isHoldRequest_Message() {}
 
 func (*HoldRequest_Ping_) isHoldRequest_Message() {}
@@ -160,6 +175,8 @@ func (*HoldRequest_Hold_) isHoldRequest_Message() {}
 func (*HoldRequest_Drop_) isHoldRequest_Message() {}
 
 func (*HoldRequest_Close_) isHoldRequest_Message() {}
+
+func (*HoldRequest_Awake_) isHoldRequest_Message() {}
 
 // A message from a sidecar to its application.
 type HoldResponse struct {
@@ -174,6 +191,7 @@ type HoldResponse struct {
 	//	*HoldResponse_Ended_
 	//	*HoldResponse_Stop_
 	//	*HoldResponse_Warning_
+	//	*HoldResponse_Wake_
 	Message       isHoldResponse_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -270,6 +288,15 @@ func (x *HoldResponse) GetWarning() *HoldResponse_Warning {
 	return nil
 }
 
+func (x *HoldResponse) GetWake() *HoldResponse_Wake {
+	if x != nil {
+		if x, ok := x.Message.(*HoldResponse_Wake_); ok {
+			return x.Wake
+		}
+	}
+	return nil
+}
+
 type isHoldResponse_Message interface {
 	isHoldResponse_Message()
 }
@@ -304,6 +331,11 @@ type HoldResponse_Warning_ struct {
 	Warning *HoldResponse_Warning `protobuf:"bytes,6,opt,name=warning,proto3,oneof"`
 }
 
+type HoldResponse_Wake_ struct {
+	// Sent only if open has answers_wake, and only when the previous one was answered.
+	Wake *HoldResponse_Wake `protobuf:"bytes,7,opt,name=wake,proto3,oneof"`
+}
+
 func (*HoldResponse_Opened_) isHoldResponse_Message() {}
 
 func (*HoldResponse_Pong_) isHoldResponse_Message() {}
@@ -315,6 +347,8 @@ func (*HoldResponse_Ended_) isHoldResponse_Message() {}
 func (*HoldResponse_Stop_) isHoldResponse_Message() {}
 
 func (*HoldResponse_Warning_) isHoldResponse_Message() {}
+
+func (*HoldResponse_Wake_) isHoldResponse_Message() {}
 
 // Opens the session. This is the first message, and is sent only once.
 type HoldRequest_Open struct {
@@ -332,7 +366,10 @@ type HoldRequest_Open struct {
 	Socket *ClientSocket `protobuf:"bytes,4,opt,name=socket,proto3" json:"socket,omitempty"`
 	// Continues the session of a stream that has ended, instead of opening a new one. Such a stream accepts only
 	// ping and close, and ignores ttl and identity. If the session has ended, the stream fails with SESSION_EXPIRED.
-	Resume        *HoldRequest_Resume `protobuf:"bytes,5,opt,name=resume,proto3" json:"resume,omitempty"`
+	Resume *HoldRequest_Resume `protobuf:"bytes,5,opt,name=resume,proto3" json:"resume,omitempty"`
+	// The client answers each wake with awake. Without this, the run of a job starts only at the next ping. Sidecars
+	// before 0.11.0 send no wake, and their HTTP port refuses this field.
+	AnswersWake   bool `protobuf:"varint,6,opt,name=answers_wake,json=answersWake,proto3" json:"answers_wake,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -400,6 +437,13 @@ func (x *HoldRequest_Open) GetResume() *HoldRequest_Resume {
 		return x.Resume
 	}
 	return nil
+}
+
+func (x *HoldRequest_Open) GetAnswersWake() bool {
+	if x != nil {
+		return x.AnswersWake
+	}
+	return false
 }
 
 // A session whose stream has ended.
@@ -920,6 +964,43 @@ func (*HoldRequest_Close) Descriptor() ([]byte, []int) {
 	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 6}
 }
 
+// The answer to wake. It does not renew the session.
+type HoldRequest_Awake struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldRequest_Awake) Reset() {
+	*x = HoldRequest_Awake{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldRequest_Awake) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldRequest_Awake) ProtoMessage() {}
+
+func (x *HoldRequest_Awake) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldRequest_Awake.ProtoReflect.Descriptor instead.
+func (*HoldRequest_Awake) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 7}
+}
+
 // The session is open.
 type HoldResponse_Opened struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -950,7 +1031,7 @@ type HoldResponse_Opened struct {
 
 func (x *HoldResponse_Opened) Reset() {
 	*x = HoldResponse_Opened{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -962,7 +1043,7 @@ func (x *HoldResponse_Opened) String() string {
 func (*HoldResponse_Opened) ProtoMessage() {}
 
 func (x *HoldResponse_Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1065,7 +1146,7 @@ type HoldResponse_Pong struct {
 
 func (x *HoldResponse_Pong) Reset() {
 	*x = HoldResponse_Pong{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1077,7 +1158,7 @@ func (x *HoldResponse_Pong) String() string {
 func (*HoldResponse_Pong) ProtoMessage() {}
 
 func (x *HoldResponse_Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1142,7 +1223,7 @@ type HoldResponse_Granted struct {
 
 func (x *HoldResponse_Granted) Reset() {
 	*x = HoldResponse_Granted{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1154,7 +1235,7 @@ func (x *HoldResponse_Granted) String() string {
 func (*HoldResponse_Granted) ProtoMessage() {}
 
 func (x *HoldResponse_Granted) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1245,7 +1326,7 @@ type HoldResponse_Stop struct {
 
 func (x *HoldResponse_Stop) Reset() {
 	*x = HoldResponse_Stop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1257,7 +1338,7 @@ func (x *HoldResponse_Stop) String() string {
 func (*HoldResponse_Stop) ProtoMessage() {}
 
 func (x *HoldResponse_Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1305,7 +1386,7 @@ type HoldResponse_Warning struct {
 
 func (x *HoldResponse_Warning) Reset() {
 	*x = HoldResponse_Warning{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1317,7 +1398,7 @@ func (x *HoldResponse_Warning) String() string {
 func (*HoldResponse_Warning) ProtoMessage() {}
 
 func (x *HoldResponse_Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1340,6 +1421,44 @@ func (x *HoldResponse_Warning) GetMessage() string {
 	return ""
 }
 
+// Asks for a sign of life, because a run of a job may be due. A client that is frozen does not answer, and so leaves
+// the run to the others.
+type HoldResponse_Wake struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldResponse_Wake) Reset() {
+	*x = HoldResponse_Wake{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldResponse_Wake) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldResponse_Wake) ProtoMessage() {}
+
+func (x *HoldResponse_Wake) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldResponse_Wake.ProtoReflect.Descriptor instead.
+func (*HoldResponse_Wake) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 5}
+}
+
 // A hold has ended. The stream continues.
 type HoldResponse_Ended struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1358,7 +1477,7 @@ type HoldResponse_Ended struct {
 
 func (x *HoldResponse_Ended) Reset() {
 	*x = HoldResponse_Ended{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1370,7 +1489,7 @@ func (x *HoldResponse_Ended) String() string {
 func (*HoldResponse_Ended) ProtoMessage() {}
 
 func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1383,7 +1502,7 @@ func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldResponse_Ended.ProtoReflect.Descriptor instead.
 func (*HoldResponse_Ended) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 5}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 6}
 }
 
 func (x *HoldResponse_Ended) GetId() int64 {
@@ -1418,20 +1537,21 @@ var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xf3\n" +
-	"\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xe1\v\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
 	"\x04hold\x18\x03 \x01(\v2'.synod.coordination.v1.HoldRequest.HoldH\x00R\x04hold\x12=\n" +
 	"\x04drop\x18\x04 \x01(\v2'.synod.coordination.v1.HoldRequest.DropH\x00R\x04drop\x12@\n" +
-	"\x05close\x18\x05 \x01(\v2(.synod.coordination.v1.HoldRequest.CloseH\x00R\x05close\x1a\xed\x01\n" +
+	"\x05close\x18\x05 \x01(\v2(.synod.coordination.v1.HoldRequest.CloseH\x00R\x05close\x12@\n" +
+	"\x05awake\x18\x06 \x01(\v2(.synod.coordination.v1.HoldRequest.AwakeH\x00R\x05awake\x1a\x90\x02\n" +
 	"\x04Open\x12+\n" +
 	"\x03ttl\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x1c\n" +
 	"\tnamespace\x18\x03 \x01(\tR\tnamespace\x12;\n" +
 	"\x06socket\x18\x04 \x01(\v2#.synod.coordination.v1.ClientSocketR\x06socket\x12A\n" +
-	"\x06resume\x18\x05 \x01(\v2).synod.coordination.v1.HoldRequest.ResumeR\x06resume\x1a?\n" +
+	"\x06resume\x18\x05 \x01(\v2).synod.coordination.v1.HoldRequest.ResumeR\x06resume\x12!\n" +
+	"\fanswers_wake\x18\x06 \x01(\bR\vanswersWake\x1a?\n" +
 	"\x06Resume\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x03R\tsessionId\x12\x16\n" +
@@ -1465,15 +1585,17 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
 	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
-	"\x05CloseB\t\n" +
-	"\amessage\"\xd2\v\n" +
+	"\x05Close\x1a\a\n" +
+	"\x05AwakeB\t\n" +
+	"\amessage\"\x9a\f\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
 	"\agranted\x18\x03 \x01(\v2+.synod.coordination.v1.HoldResponse.GrantedH\x00R\agranted\x12A\n" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
-	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x1a\xbd\x02\n" +
+	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x12>\n" +
+	"\x04wake\x18\a \x01(\v2(.synod.coordination.v1.HoldResponse.WakeH\x00R\x04wake\x1a\xbd\x02\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1511,7 +1633,8 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\tR\amessage\x1a#\n" +
 	"\aWarning\x12\x18\n" +
-	"\amessage\x18\x01 \x01(\tR\amessage\x1a]\n" +
+	"\amessage\x18\x01 \x01(\tR\amessage\x1a\x06\n" +
+	"\x04Wake\x1a]\n" +
 	"\x05Ended\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
@@ -1534,7 +1657,7 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_hold_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 16)
+var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
 	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
@@ -1545,19 +1668,21 @@ var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
 	(*HoldRequest_Hold)(nil),      // 6: synod.coordination.v1.HoldRequest.Hold
 	(*HoldRequest_Drop)(nil),      // 7: synod.coordination.v1.HoldRequest.Drop
 	(*HoldRequest_Close)(nil),     // 8: synod.coordination.v1.HoldRequest.Close
-	(*HoldResponse_Opened)(nil),   // 9: synod.coordination.v1.HoldResponse.Opened
-	(*HoldResponse_Pong)(nil),     // 10: synod.coordination.v1.HoldResponse.Pong
-	(*HoldResponse_Granted)(nil),  // 11: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Stop)(nil),     // 12: synod.coordination.v1.HoldResponse.Stop
-	(*HoldResponse_Warning)(nil),  // 13: synod.coordination.v1.HoldResponse.Warning
-	(*HoldResponse_Ended)(nil),    // 14: synod.coordination.v1.HoldResponse.Ended
-	nil,                           // 15: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	(*durationpb.Duration)(nil),   // 16: google.protobuf.Duration
-	(*ClientSocket)(nil),          // 17: synod.coordination.v1.ClientSocket
-	(*JobSpec)(nil),               // 18: synod.coordination.v1.JobSpec
-	(*GroupSpec)(nil),             // 19: synod.coordination.v1.GroupSpec
-	(JobOutcome)(0),               // 20: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 21: google.protobuf.Timestamp
+	(*HoldRequest_Awake)(nil),     // 9: synod.coordination.v1.HoldRequest.Awake
+	(*HoldResponse_Opened)(nil),   // 10: synod.coordination.v1.HoldResponse.Opened
+	(*HoldResponse_Pong)(nil),     // 11: synod.coordination.v1.HoldResponse.Pong
+	(*HoldResponse_Granted)(nil),  // 12: synod.coordination.v1.HoldResponse.Granted
+	(*HoldResponse_Stop)(nil),     // 13: synod.coordination.v1.HoldResponse.Stop
+	(*HoldResponse_Warning)(nil),  // 14: synod.coordination.v1.HoldResponse.Warning
+	(*HoldResponse_Wake)(nil),     // 15: synod.coordination.v1.HoldResponse.Wake
+	(*HoldResponse_Ended)(nil),    // 16: synod.coordination.v1.HoldResponse.Ended
+	nil,                           // 17: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	(*durationpb.Duration)(nil),   // 18: google.protobuf.Duration
+	(*ClientSocket)(nil),          // 19: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),               // 20: synod.coordination.v1.JobSpec
+	(*GroupSpec)(nil),             // 21: synod.coordination.v1.GroupSpec
+	(JobOutcome)(0),               // 22: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil), // 23: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
@@ -1565,31 +1690,33 @@ var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	6,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
 	7,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
 	8,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
-	9,  // 5: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
-	10, // 6: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
-	11, // 7: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
-	14, // 8: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
-	12, // 9: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
-	13, // 10: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
-	16, // 11: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
-	17, // 12: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	3,  // 13: synod.coordination.v1.HoldRequest.Open.resume:type_name -> synod.coordination.v1.HoldRequest.Resume
-	18, // 14: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	19, // 15: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
-	5,  // 16: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
-	16, // 17: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	20, // 18: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	16, // 19: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	16, // 20: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	21, // 21: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	15, // 22: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	0,  // 23: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 24: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	24, // [24:25] is the sub-list for method output_type
-	23, // [23:24] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	9,  // 5: synod.coordination.v1.HoldRequest.awake:type_name -> synod.coordination.v1.HoldRequest.Awake
+	10, // 6: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
+	11, // 7: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
+	12, // 8: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
+	16, // 9: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
+	13, // 10: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
+	14, // 11: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
+	15, // 12: synod.coordination.v1.HoldResponse.wake:type_name -> synod.coordination.v1.HoldResponse.Wake
+	18, // 13: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
+	19, // 14: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
+	3,  // 15: synod.coordination.v1.HoldRequest.Open.resume:type_name -> synod.coordination.v1.HoldRequest.Resume
+	20, // 16: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	21, // 17: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
+	5,  // 18: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
+	18, // 19: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	22, // 20: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	18, // 21: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	18, // 22: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	23, // 23: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	17, // 24: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	0,  // 25: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 26: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	26, // [26:27] is the sub-list for method output_type
+	25, // [25:26] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1606,6 +1733,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldRequest_Hold_)(nil),
 		(*HoldRequest_Drop_)(nil),
 		(*HoldRequest_Close_)(nil),
+		(*HoldRequest_Awake_)(nil),
 	}
 	file_synod_coordination_v1_hold_service_proto_msgTypes[1].OneofWrappers = []any{
 		(*HoldResponse_Opened_)(nil),
@@ -1614,6 +1742,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldResponse_Ended_)(nil),
 		(*HoldResponse_Stop_)(nil),
 		(*HoldResponse_Warning_)(nil),
+		(*HoldResponse_Wake_)(nil),
 	}
 	file_synod_coordination_v1_hold_service_proto_msgTypes[6].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
@@ -1630,7 +1759,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_hold_service_proto_rawDesc), len(file_synod_coordination_v1_hold_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   16,
+			NumMessages:   18,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

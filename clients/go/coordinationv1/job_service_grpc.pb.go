@@ -39,7 +39,7 @@ type JobServiceClient interface {
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(ctx context.Context, in *DeleteJobRequest, opts ...grpc.CallOption) (*DeleteJobResponse, error)
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
-	// it about a second later.
+	// it a moment later.
 	ControlJob(ctx context.Context, in *ControlJobRequest, opts ...grpc.CallOption) (*ControlJobResponse, error)
 	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
 	// running or invalid, those whose next time has not passed, and those whose clients refuse their runs or wait for
@@ -109,7 +109,7 @@ type JobServiceServer interface {
 	// time was more than five minutes older than catch_up. Then a longer catch_up or a slow clock can repeat that time.
 	DeleteJob(context.Context, *DeleteJobRequest) (*DeleteJobResponse, error)
 	// Triggers, pauses, resumes or stops a job. It returns when the request is stored, and the clients of the job notice
-	// it about a second later.
+	// it a moment later.
 	ControlJob(context.Context, *ControlJobRequest) (*ControlJobResponse, error)
 	// Examines up to 100 jobs, and deletes those that are idle, also if the state is full. It keeps jobs that are paused,
 	// running or invalid, those whose next time has not passed, and those whose clients refuse their runs or wait for

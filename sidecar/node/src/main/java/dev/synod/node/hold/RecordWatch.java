@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class RecordWatch implements LocalStream.Receiver<WatchValuesResponse> {
     /** Nothing reads the bookmarks, because a watch without a quorum ends by itself. */
     private static final long BOOKMARK_SECONDS = 60;
-    /** Only the reason shows that a call would be served, but logged as one that the rules do not allow. */
-    private static final String ONLY_AUDITED = "the rules are only audited";
 
     private final LocalClient client;
     private final String namespace;
@@ -48,7 +46,7 @@ final class RecordWatch implements LocalStream.Receiver<WatchValuesResponse> {
     /** The same for a folder. It asks for the right first, because a denial would be logged and counted. */
     Runnable ofFolder() {
         var check = client.unary(AccessServiceGrpc.getCheckAccessMethod(), answer -> {
-            if (answer.getAllowed() && !answer.getReason().startsWith(ONLY_AUDITED)) {
+            if (answer.getAllowed() && !answer.getOnlyAudited()) {
                 start(KeyRange.newBuilder().setPrefix(JobRecord.KEY_PREFIX + name));
             } else {
                 events.ended();

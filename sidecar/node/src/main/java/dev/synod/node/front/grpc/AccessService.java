@@ -104,7 +104,7 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
     private CheckAccessResponse decision(Caller caller, Verb verb, Namespace namespace, String name) {
         String denial = access.denial(caller, verb, namespace.name(), name);
         if (denial != null && access.rightsOf(caller).enforced().allow(verb, namespace.name(), name)) {
-            return CheckAccessResponse.newBuilder().setAllowed(true)
+            return CheckAccessResponse.newBuilder().setAllowed(true).setOnlyAudited(true)
                     .setReason("the rules are only audited; when they are enforced, " + denial).build();
         }
         if (denial != null) {
