@@ -1,3 +1,3 @@
 module synod.dev/godoc
 
-go 1.19
+go 1.27

@@ -1,22 +1,22 @@
 // The programs of the conformance suite. Users of the client do not get their dependencies.
 module synod.dev/checks
 
-go 1.25.0
+go 1.27
 
 require (
 	github.com/go-co-op/gocron/v2 v2.23.2
 	github.com/robfig/cron/v3 v3.0.1
-	golang.org/x/sys v0.47.0
+	golang.org/x/sys v0.51.0
 	synod.dev/synod.git/clients/go v0.0.0
 )
 
 require (
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/jonboulle/clockwork v0.5.0 // indirect
-	golang.org/x/net v0.58.0 // indirect
-	golang.org/x/text v0.41.0 // indirect
-	google.golang.org/genproto/googleapis/rpc v0.0.0-20260706201446-f0a921348800 // indirect
-	google.golang.org/grpc v1.84.1 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20261221170044-6871568f69e5 // indirect
+	google.golang.org/grpc v1.86.0 // indirect
 	google.golang.org/protobuf v1.36.12 // indirect
 )
 

@@ -13,7 +13,7 @@ RUN npm install ./*.tgz
 USER 65532
 CMD ["node", "app.mjs"]
 
-FROM golang:1.26 AS go-build
+FROM golang:1.27 AS go-build
 WORKDIR /app
 COPY go /modules
 COPY examples/three-languages/app.go ./

@@ -1,3 +1,3 @@
 module synod.dev/tests/slowdisk
 
-go 1.24.0
+go 1.27
