@@ -24,7 +24,7 @@ __attribute__((constructor)) static void begin(void) {
     real_wait = dlvsym(RTLD_NEXT, "pthread_cond_timedwait", "GLIBC_2.3.2"); // x86 also has an older one
     if (!real_wait) real_wait = dlsym(RTLD_NEXT, "pthread_cond_timedwait");
     int file = open(getenv("SHIFT_FILE") ?: "", O_RDONLY);
-    shift = mmap(NULL, sizeof *shift, PROT_READ, MAP_SHARED, file, 0);
+    shift = mmap(nullptr, sizeof *shift, PROT_READ, MAP_SHARED, file, 0);
     if (shift == MAP_FAILED) {
         perror("SHIFT_FILE");
         exit(1);

@@ -22,7 +22,7 @@ int main(int count, char **arguments) {
     }
     command[0] = "/opt/synod/runtime/bin/java";
     command[1] = form && strcmp(form, "agent") == 0 ? "@/opt/synod/lib/agent.start" : "@/opt/synod/lib/sidecar.start";
-    command[count + 1] = NULL;
+    command[count + 1] = nullptr;
     execv(command[0], command);
     perror("synod: the JVM cannot be started");
     return EX_OSERR;
