@@ -37,6 +37,13 @@ jobs:
           distribution: temurin
           java-version: "25"
           check-latest: true # the images contain its runtime
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+          package-manager-cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -100,7 +107,7 @@ jobs:
           path: ${{ runner.temp }}/builds
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache: false
       - name: Install crane and cosign
         run: |
@@ -197,7 +204,7 @@ jobs:
           path: ${{ runner.temp }}/release
       - uses: actions/setup-node@v6
         with:
-          node-version: "24" # trusted publishing needs npm 11.5.1
+          node-version: "26"
           package-manager-cache: false
       - run: deploy/publish-client node "$RUNNER_TEMP/release"
         env:

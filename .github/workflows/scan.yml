@@ -22,6 +22,13 @@ jobs:
           distribution: temurin
           java-version: "25"
           check-latest: true
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+          package-manager-cache: false
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
