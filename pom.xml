@@ -50,10 +50,6 @@
         <!-- One fixed instant in every archive: the same sources give the same bytes. -->
         <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
         <java.release>25</java.release>
-        <!-- Whether each module gets a compiler process of its own; see the profile "same-process". -->
-        <compiler.fork>true</compiler.fork>
-        <!-- What applications compile against runs on older Java than the sidecar. -->
-        <java.release.application>17</java.release.application>
         <!-- How the tests of a module run: same_thread, or concurrent if they share nothing and mostly wait. A class can
              differ from its module with @Execution. -->
         <tests.mode>same_thread</tests.mode>
@@ -69,7 +65,7 @@
         <!-- Assertions whose failure messages show both sides. -->
         <version.assertj>3.27.7</version.assertj>
         <!-- Waits for a condition instead of for a time. -->
-        <version.awaitility>4.4.0</version.awaitility>
+        <version.awaitility>4.4.1</version.awaitility>
         <!-- Checks the dependencies between packages in tests. -->
         <version.archunit>1.5.1</version.archunit>
         <!-- The logging API of the sidecar and its libraries. ArchUnit gets the backend that discards all lines. -->
@@ -77,22 +73,22 @@
         <!-- gRPC depends on two variants of Guava; this selects one. -->
         <version.guava>33.8.0-android</version.guava>
         <!-- Metrics in the form that Prometheus reads. -->
-        <version.micrometer>1.18.0</version.micrometer>
+        <version.micrometer>1.18.1</version.micrometer>
         <!-- The Prometheus client that this version of Micrometer is built for. -->
         <version.prometheus>1.10.0</version.prometheus>
         <!-- RPC on HTTP/2 and Netty: client and server of every API, transport between members. -->
-        <version.grpc>1.85.1</version.grpc>
+        <version.grpc>1.86.0</version.grpc>
         <!-- Its code generator: the newest one published; code of an older generator runs on a newer library. -->
-        <version.grpc.generator>1.85.1</version.grpc.generator>
+        <version.grpc.generator>1.86.0</version.grpc.generator>
         <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
-        <version.protobuf>4.36.2</version.protobuf>
+        <version.protobuf>4.37.1</version.protobuf>
         <!-- Its code generator. Generated code refuses an older library, and the BOMs of applications choose the library:
              this is the version in that of Micronaut 4. -->
         <version.protobuf.generator>3.25.8</version.protobuf.generator>
         <!-- Sockets, HTTP and TLS; its BOM also chooses netty-tcnative, and replaces the older Netty of grpc-netty. -->
-        <version.netty>4.2.21.Final</version.netty>
+        <version.netty>4.2.22.Final</version.netty>
         <!-- Annotations that gRPC, Guava and Gson bring in three versions; nothing of it is needed at run time. -->
-        <version.errorprone.annotations>2.53.0</version.errorprone.annotations>
+        <version.errorprone.annotations>2.54.0</version.errorprone.annotations>
 
         <!-- Commands, options, help and completion of synodctl; one jar without dependencies. -->
         <version.picocli>4.7.7</version.picocli>
@@ -103,7 +99,7 @@
         <version.gson>2.15.0</version.gson>
 
         <!-- S3 and the identities of pods, only for synod-backup. -->
-        <version.awssdk>2.59.7</version.awssdk>
+        <version.awssdk>2.61.10</version.awssdk>
 
         <!-- Kubernetes' types and its client, for the operator. The operator's framework is bound to this release:
              one version of everything of fabric8, which the enforcer checks. -->
@@ -111,15 +107,15 @@
         <!-- Watches, queues and retries of the operator; the newest that fits that release. -->
         <version.josdk>5.2.3</version.josdk>
         <!-- JSON and YAML of Kubernetes' types; newer than what fabric8 brings, which has known vulnerabilities. -->
-        <version.jackson>2.23.0</version.jackson>
-        <!-- Evaluates the rules of the CRD in its tests, as the API server does; the newest that runs on our protobuf. -->
+        <version.jackson>2.23.1</version.jackson>
+        <!-- Evaluates the rules of the CRD in its tests, as the API server does; the newest whose parts are all published. -->
         <version.cel>0.15.0</version.cel>
 
         <!-- Makes X.509 certificates, which the JDK can only read; the operator's authority. -->
         <version.bouncycastle>1.87</version.bouncycastle>
 
         <!-- Locks for scheduled jobs, which clients/shedlock provides. -->
-        <version.shedlock>7.9.0</version.shedlock>
+        <version.shedlock>7.12.0</version.shedlock>
         <!-- The tests that ShedLock has for its providers; the last version that is published. -->
         <version.shedlock.tests>6.6.1</version.shedlock.tests>
         <!-- The starter is compiled against the oldest Spring Boot that it supports, and the versions that this one chooses. -->
@@ -127,9 +123,9 @@
         <version.spring>6.2.19</version.spring>
         <version.spring.integration>6.5.10</version.spring.integration>
         <!-- Further BOMs under which the Java libraries are tested. -->
-        <version.spring.boot4>4.2.0</version.spring.boot4>
-        <version.quarkus>3.33.2</version.quarkus>
-        <version.micronaut>4.10.8</version.micronaut>
+        <version.spring.boot4>4.2.1</version.spring.boot4>
+        <version.quarkus>3.40.2.1</version.quarkus>
+        <version.micronaut>4.10.21</version.micronaut>
 
         <!-- The systems and tools of the benchmark. The version of etcd is in bench/{etcd,load}/go.mod. -->
         <version.zookeeper>3.9.5</version.zookeeper>
@@ -144,31 +140,29 @@
 
         <!-- Static gates. -->
         <!-- Bug patterns, as a javac plugin. -->
-        <version.errorprone>2.52.0</version.errorprone>
+        <version.errorprone>2.54.0</version.errorprone>
         <!-- No NullPointerException in dev.synod, checked at compile time. -->
-        <version.nullaway>0.14.3</version.nullaway>
-        <!-- Runs the formatter; the newest line, runs on Java 17. -->
-        <version.plugin.spotless>3.11.0</version.plugin.spotless>
-        <!-- The formatter: it has a parser of its own, so a Maven on Java 17 can format Java 25. -->
+        <version.nullaway>0.14.4</version.nullaway>
+        <!-- Runs the formatter. -->
+        <version.plugin.spotless>3.12.0</version.plugin.spotless>
+        <!-- The formatter. -->
         <version.eclipse.formatter>4.40</version.eclipse.formatter>
 
         <!-- Build plugins. -->
-        <!-- Finds a JDK 25 when Maven itself runs on an older one. -->
-        <version.plugin.toolchains>3.2.0</version.plugin.toolchains>
         <!-- Refuses two versions of one library, and an unsuitable Maven. -->
-        <version.plugin.enforcer>3.7.0</version.plugin.enforcer>
-        <!-- Protos to Java; the last line that runs on Maven 3.8. -->
-        <version.plugin.protobuf>3.10.3</version.plugin.protobuf>
+        <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
+        <!-- Protos to Java. -->
+        <version.plugin.protobuf>5.1.14</version.plugin.protobuf>
         <!-- Standard life cycle, pinned so that every machine runs the same build. -->
         <version.plugin.clean>3.5.0</version.plugin.clean>
         <version.plugin.resources>3.5.0</version.plugin.resources>
         <version.plugin.compiler>3.16.0</version.plugin.compiler>
-        <version.plugin.surefire>3.5.4</version.plugin.surefire>
+        <version.plugin.surefire>3.7.0</version.plugin.surefire>
         <version.plugin.jar>3.5.1</version.plugin.jar>
         <!-- Tells the launchers in the tree which jars a program needs. -->
-        <version.plugin.dependency>3.8.1</version.plugin.dependency>
+        <version.plugin.dependency>3.11.0</version.plugin.dependency>
         <!-- Images without a daemon or a registry. -->
-        <version.plugin.jib>3.5.2</version.plugin.jib>
+        <version.plugin.jib>3.5.4</version.plugin.jib>
         <version.plugin.install>3.2.0</version.plugin.install>
         <version.plugin.deploy>3.2.0</version.plugin.deploy>
         <!-- A module that is no part of a release sets the first; sources and Javadoc follow. -->
@@ -176,7 +170,7 @@
         <maven.source.skip>${maven.deploy.skip}</maven.source.skip>
         <maven.javadoc.skip>${maven.deploy.skip}</maven.javadoc.skip>
         <!-- What a release has beside the jars (-Prelease): sources, documentation, the list of components. -->
-        <version.plugin.source>3.4.0</version.plugin.source>
+        <version.plugin.source>3.5.0</version.plugin.source>
         <version.plugin.javadoc>3.12.0</version.plugin.javadoc>
         <version.plugin.cyclonedx>2.9.3</version.plugin.cyclonedx>
     </properties>
@@ -565,15 +559,15 @@
                     <artifactId>protobuf-maven-plugin</artifactId>
                     <version>${version.plugin.protobuf}</version>
                     <configuration>
-                        <protocVersion>${version.protobuf.generator}</protocVersion>
-                        <binaryMavenPlugins>
-                            <binaryMavenPlugin>
+                        <protoc>${version.protobuf.generator}</protoc>
+                        <plugins>
+                            <plugin kind="binary-maven">
                                 <groupId>io.grpc</groupId>
                                 <artifactId>protoc-gen-grpc-java</artifactId>
                                 <version>${version.grpc.generator}</version>
                                 <options>@generated=omit</options>
-                            </binaryMavenPlugin>
-                        </binaryMavenPlugins>
+                            </plugin>
+                        </plugins>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -661,22 +655,6 @@
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-toolchains-plugin</artifactId>
-                <version>${version.plugin.toolchains}</version>
-                <executions>
-                    <execution>
-                        <id>jdk</id>
-                        <goals>
-                            <goal>select-jdk-toolchain</goal>
-                        </goals>
-                        <configuration>
-                            <version>[${java.release},)</version>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
                 <version>${version.plugin.enforcer}</version>
                 <executions>
@@ -688,11 +666,12 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <version>[3.8.7,)</version>
+                                    <!-- The Dockerfile builds with the Maven of Debian 13. -->
+                                    <version>[3.9.9,)</version>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
-                                    <message>Maven itself needs Java 17 or later to run the formatter.</message>
+                                    <version>[${java.release},)</version>
+                                    <message>Maven must run on a JDK ${java.release} or later: set JAVA_HOME to its folder.</message>
                                 </requireJavaVersion>
                                 <dependencyConvergence/>
                                 <bannedDependencies>
@@ -779,19 +758,9 @@
             </build>
         </profile>
         <profile>
-            <!-- Maven on a JDK 25 compiles in its own process, which takes half the time: Error Prone is slow until the JVM
-                 has compiled it. .mvn/jvm.config has the options for that. It also turns off the JVM's second compiler,
-                 because that costs a build more processor time than it saves. -->
-            <id>same-process</id>
-            <activation>
-                <jdk>[25,)</jdk>
-            </activation>
-            <properties>
-                <compiler.fork>false</compiler.fork>
-            </properties>
-        </profile>
-        <profile>
-            <!-- Error Prone, NullAway, all javac lints as errors, and the format. On unless -Dfast is given. -->
+            <!-- Error Prone, NullAway, all javac lints as errors, and the format. On unless -Dfast is given.
+                 .mvn/jvm.config lets Error Prone read the tree of javac. It also turns off the JVM's second compiler, because
+                 that costs a build more processor time than it saves. -->
             <id>gates</id>
             <activation>
                 <property>
@@ -807,7 +776,6 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-compiler-plugin</artifactId>
                         <configuration>
-                            <fork>${compiler.fork}</fork>
                             <!-- Only with this API does javac use the option "procloader" below. -->
                             <forceLegacyJavacApi>true</forceLegacyJavacApi>
                             <compilerArgs>
@@ -825,17 +793,6 @@
                                      comparisons; frames are byte arrays, in records too; a chain of callbacks is done when its last one
                                      is, and nobody holds its future. -->
                                 <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.synod -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:RemoveUnusedImports:WARN -Xep:UnnecessaryBoxedVariable:WARN -Xep:WildcardImport:WARN -Xep:EnumOrdinal:OFF -Xep:OperatorPrecedence:OFF -Xep:ReferenceEquality:OFF -Xep:ArrayRecordComponent:OFF -Xep:FutureReturnValueIgnored:OFF</arg>
-                                <!-- Error Prone reads javac's own tree. -->
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                             </compilerArgs>
                             <annotationProcessorPaths>
                                 <path>

@@ -21,18 +21,4 @@
         <module>spring</module>
         <module>junit</module>
     </modules>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <release>${java.release.application}</release>
-                    <!-- Tests use the test kit, which runs members. -->
-                    <testRelease>${java.release}</testRelease>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

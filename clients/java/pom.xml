@@ -11,7 +11,7 @@
 
     <artifactId>synod-client</artifactId>
     <name>Synod client</name>
-    <description>The Java client (Java 17).</description>
+    <description>The Java client.</description>
 
     <properties>
         <tests.mode>concurrent</tests.mode>

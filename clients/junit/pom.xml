@@ -11,7 +11,7 @@
 
     <artifactId>synod-junit</artifactId>
     <name>Synod for JUnit</name>
-    <description>A real sidecar for tests with JUnit and Spring, which synodctl runs (Java 17).</description>
+    <description>A real sidecar for tests with JUnit and Spring, which synodctl runs.</description>
 
     <dependencies>
         <dependency>

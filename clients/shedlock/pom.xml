@@ -11,7 +11,7 @@
 
     <artifactId>synod-shedlock</artifactId>
     <name>Synod for ShedLock</name>
-    <description>A LockProvider for ShedLock, with or without Spring (Java 17).</description>
+    <description>A LockProvider for ShedLock, with or without Spring.</description>
 
     <properties>
         <tests.mode>concurrent</tests.mode>

@@ -11,7 +11,7 @@
 
     <artifactId>synod-spring-boot-starter</artifactId>
     <name>Synod starter for Spring Boot</name>
-    <description>Locks for scheduled jobs, a LockRegistry, leader events, health and metrics for Spring Boot 3.5 and 4 (Java 17).</description>
+    <description>Locks for scheduled jobs, a LockRegistry, leader events, health and metrics for Spring Boot 3.5 and 4.</description>
 
     <properties>
         <tests.mode>concurrent</tests.mode>

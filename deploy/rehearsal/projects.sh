@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # here, tree, work, release and version come from deploy/rehearsal/run
 # The new projects of the rehearsal. Each installs a client by its name, and takes a lock at a member of the release.
 
-old_grpc=1.68.1 old_netty=4.1.110.Final old_protobuf=3.25.8 new_protobuf=4.36.2
+old_grpc=1.68.1 old_netty=4.1.110.Final old_protobuf=3.25.8 new_protobuf=4.37.1
 
 # example LANGUAGE PAGE: prints the first block of this language.
 example() { awk -v fence='```'"$1" 'inside && /^ *```$/ {exit} inside; $1 == fence {inside = 1}' "$2"; }
@@ -82,7 +82,7 @@ write_java_project() {
     cat >"$work/java/$1/pom.xml" <<XML
 <project><modelVersion>4.0.0</modelVersion><groupId>org.example</groupId><artifactId>$1</artifactId><version>1</version>
 <properties>
-<maven.compiler.release>17</maven.compiler.release><project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+<maven.compiler.release>25</maven.compiler.release><project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 </properties>
 <repositories><repository><id>synod</id><url>\${synod.repository}</url>
 <releases><checksumPolicy>fail</checksumPolicy></releases></repository></repositories>

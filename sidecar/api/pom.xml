@@ -11,7 +11,7 @@
 
     <artifactId>synod-api</artifactId>
     <name>Synod api</name>
-    <description>The published protos of the native API with their stubs (Java 17), and the internal ones of admin and transport.</description>
+    <description>The published protos of the native API with their stubs, and the internal ones of admin and transport.</description>
 
     <dependencies>
         <!-- The rules of claims. -->
@@ -87,7 +87,7 @@
                         </goals>
                         <configuration>
                             <javaEnabled>false</javaEnabled>
-                            <binaryMavenPlugins combine.self="override"/>
+                            <plugins combine.self="override"/>
                             <registerAsCompilationRoot>false</registerAsCompilationRoot>
                             <outputDirectory>${project.build.directory}/descriptors</outputDirectory>
                             <outputDescriptorFile>${project.build.directory}/descriptors.binpb</outputDescriptorFile>
@@ -99,9 +99,6 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <release>${java.release.application}</release>
-                </configuration>
                 <executions>
                     <execution>
                         <!-- All of it is generated, so findings of static checks could not be fixed here. -->

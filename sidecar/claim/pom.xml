@@ -11,7 +11,7 @@
 
     <artifactId>synod-claim</artifactId>
     <name>Synod claim</name>
-    <description>The rules for claiming and withdrawing locks and leaderships, as a pure state machine (Java 17).</description>
+    <description>The rules for claiming and withdrawing locks and leaderships, as a pure state machine.</description>
 
     <dependencies>
         <!-- Nullness annotations, compile time only. -->
@@ -32,16 +32,4 @@
             <artifactId>assertj-core</artifactId>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <release>${java.release.application}</release>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -11,7 +11,7 @@
 
     <artifactId>synod-repository</artifactId>
     <name>Synod repository</name>
-    <description>Finds the files of the repository for tests (Java 17). It is not part of a release.</description>
+    <description>Finds the files of the repository for tests. It is not part of a release.</description>
 
     <properties>
         <maven.deploy.skip>true</maven.deploy.skip>
@@ -36,16 +36,4 @@
             <artifactId>assertj-core</artifactId>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <release>${java.release.application}</release>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

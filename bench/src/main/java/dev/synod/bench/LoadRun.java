@@ -134,7 +134,7 @@ final class LoadRun {
             }
             loops.add(ended);
         }
-        return loops;
+        return List.copyOf(loops);
     }
 
     /**

@@ -216,7 +216,7 @@ public final class Coordination implements AutoCloseable {
             closeNow();
         } else if (streams.isInsideWork() || client.callbacks().isInside()) {
             Futures.whenDone(finished,
-                    (nothing, never) -> VirtualThreads.start(this::closeNow, "synod-close"));
+                    (nothing, never) -> Thread.ofVirtual().name("synod-close").start(this::closeNow));
         } else {
             await(finished); // an interrupt ends the runs at once
             closeNow();
@@ -229,7 +229,7 @@ public final class Coordination implements AutoCloseable {
      * It waits only for the answer of the cluster. Never throws.
      */
     public void forceClose() {
-        CompletableFuture<Void> unused = replicas.leave();
+        var _ = replicas.leave();
         boolean isFirst = markClosed();
         client.loop().execute(() -> {
             streams.forceClose();

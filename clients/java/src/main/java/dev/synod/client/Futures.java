@@ -19,7 +19,7 @@ final class Futures {
      */
     static <T> void whenDone(
             CompletableFuture<T> future, BiConsumer<@Nullable T, @Nullable Throwable> action) {
-        CompletableFuture<T> unused = future.whenComplete((result, failure) -> {
+        var _ = future.whenComplete((result, failure) -> {
             try {
                 action.accept(result, failure);
             } catch (RuntimeException | Error defect) {

@@ -223,7 +223,7 @@ public final class LockHandle implements AutoCloseable {
 
     /** Releases the lock as {@link #close} does, without reporting when that is done. */
     void closeLater() {
-        CompletableFuture<Void> unused = closing();
+        var _ = closing();
     }
 
     @Override

@@ -15,7 +15,7 @@ final class LockedCall {
         }
         CompletableFuture<Outcome<R>> ended = new CompletableFuture<>();
         var writes = new TaskWrites();
-        VirtualThreads.start(() -> ended.complete(outcome(handle, task, writes)), "synod-locked");
+        Thread.ofVirtual().name("synod-locked").start(() -> ended.complete(outcome(handle, task, writes)));
         Outcome<R> outcome;
         try {
             outcome = ended.get();

@@ -51,7 +51,7 @@ final class Loop implements Executor, AutoCloseable {
         // A waiting thread goes first: it may be the timer that renews the session. A virtual thread that
         // parked in the task would stop the timer for as long as other virtual threads keep all processors
         // busy.
-        if (VirtualThreads.isCurrent() || turn.isHeldByCurrentThread() || turn.hasQueuedThreads()
+        if (Thread.currentThread().isVirtual() || turn.isHeldByCurrentThread() || turn.hasQueuedThreads()
                 || !turn.tryLock()) {
             execute(task);
             return;
@@ -101,7 +101,7 @@ final class Loop implements Executor, AutoCloseable {
 
     /** Runs {@code task} after {@code delayNanos}. */
     void later(Runnable task, long delayNanos) {
-        Future<?> unused = schedule(task, delayNanos);
+        var _ = schedule(task, delayNanos);
     }
 
     /** Drops scheduled tasks, runs those that were already handed over, and ends the thread. */

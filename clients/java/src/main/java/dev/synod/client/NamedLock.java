@@ -120,9 +120,9 @@ public final class NamedLock {
     }
 
     /**
-     * Runs {@code task} while holding the lock. The task has a separate thread (a virtual thread on Java 21
-     * and later), which the client interrupts if the lock is lost or the client is closed. If the task fails
-     * or is cancelled, the listeners of {@link LockHandle#onLost} are called before the lock is released.
+     * Runs {@code task} while holding the lock. The task has its own virtual thread, which the client
+     * interrupts if the lock is lost or the client is closed. If the task fails or is cancelled, the
+     * listeners of {@link LockHandle#onLost} are called before the lock is released.
      *
      * @param wait how long to wait for the lock
      * @return the result of the task

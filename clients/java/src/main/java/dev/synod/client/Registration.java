@@ -70,7 +70,7 @@ public final class Registration implements AutoCloseable {
             store(value, client.link().isConnected() ? client.callNanos() : streams.settings.connectNanos());
             return this;
         } catch (RuntimeException failed) {
-            CompletableFuture<Void> unused = release();
+            var _ = release();
             throw failed;
         }
     }

@@ -1,7 +1,6 @@
 package dev.synod.client;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -61,7 +60,7 @@ public final class Replica implements AutoCloseable {
      */
     @Override
     public void close() {
-        CompletableFuture<Void> unused = participation.leave();
+        var _ = participation.leave();
         if (participation.isInside()) {
             return;
         }

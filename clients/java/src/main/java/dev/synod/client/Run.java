@@ -160,7 +160,7 @@ public final class Run {
         CompletableFuture<Optional<Throwable>> ended = new CompletableFuture<>();
         var writes = new TaskWrites();
         try {
-            VirtualThreads.start(() -> ended.complete(failureOf(task, writes)), "synod-run");
+            Thread.ofVirtual().name("synod-run").start(() -> ended.complete(failureOf(task, writes)));
         } catch (RuntimeException | Error noThread) {
             hold.end(JobOutcome.JOB_OUTCOME_NOT_STARTED);
             throw noThread;

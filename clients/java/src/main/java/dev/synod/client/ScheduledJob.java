@@ -51,7 +51,7 @@ public final class ScheduledJob implements AutoCloseable {
     public void close() {
         closed = true;
         thread.interrupt();
-        CompletableFuture<Void> unused = over.completeOnTimeout(null,
+        var _ = over.completeOnTimeout(null,
                 StreamHold.finishNanos(spec) + jobs.streams().stopNanos(), TimeUnit.NANOSECONDS);
         if (jobs.streams().isInsideWork()) {
             return;

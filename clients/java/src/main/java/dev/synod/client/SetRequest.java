@@ -115,7 +115,7 @@ final class SetRequest implements SetAcquisition.Owner {
 
     @Override
     public void releaseAll() {
-        CompletableFuture<Void> unused = release();
+        var _ = release();
     }
 
     private CompletableFuture<Void> release() {

@@ -119,7 +119,7 @@ final class Work {
         var request = ReportStuckWorkRequest.newBuilder()
                 .setNamespace(client.namespace()).setSessionId(sessionKey)
                 .addFences(Fence.newBuilder().setKind(kind.claim).setName(name).setFencingToken(token));
-        CompletableFuture<?> unused =
+        var _ =
                 Attempts.read(client, SessionServiceGrpc.getReportStuckWorkMethod(), request.build());
         unlessOver(REPORT_NANOS, this::report);
     }

@@ -1,5 +1,5 @@
 /**
- * The client of Synod for Java 17 and later: sessions, locks, elections, jobs and small values, through the
+ * The client of Synod for Java: sessions, locks, elections, jobs and small values, through the
  * sidecar on localhost.
  *
  * <p>In: calls of the application, on any thread, and messages of its sidecar. Out: handles that know when

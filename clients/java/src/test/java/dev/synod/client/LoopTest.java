@@ -31,8 +31,7 @@ class LoopTest {
     void runsNoTaskOnAVirtualThread() {
         CompletableFuture<Thread> ranOn = new CompletableFuture<>();
 
-        Thread unused = VirtualThreads.start(
-                () -> loop.executeHere(() -> ranOn.complete(Thread.currentThread())), "");
+        Thread.startVirtualThread(() -> loop.executeHere(() -> ranOn.complete(Thread.currentThread())));
 
         assertThat(ranOn.join().getName()).isEqualTo("synod-client");
     }

@@ -1,5 +1,5 @@
 /**
- * A real sidecar for tests on Java 17 and later, in a process of its own.
+ * A real sidecar for tests, in a process of its own.
  *
  * <p>In: the program {@code synodctl}. Out: its addresses, for JUnit and for the test contexts of Spring. It
  * may use the Java client; JUnit and Spring are optional.

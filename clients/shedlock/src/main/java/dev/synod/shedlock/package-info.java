@@ -1,5 +1,5 @@
 /**
- * Synod's locks for ShedLock, on Java 17 and later, with or without Spring.
+ * Synod's locks for ShedLock, with or without Spring.
  *
  * <p>In: ShedLock's requests for the lock of a job. Out: calls of the Java client. It may use the client, the
  * core of ShedLock, and SLF4J, which ShedLock brings.

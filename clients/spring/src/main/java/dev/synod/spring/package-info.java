@@ -1,5 +1,5 @@
 /**
- * Configures Synod in an application of Spring Boot 3.5 or 4, on Java 17 and later.
+ * Configures Synod in an application of Spring Boot 3.5 or 4.
  *
  * <p>In: the properties {@code synod.*}, and calls of ShedLock and Spring Integration. Out: beans, leader
  * events, health and metrics. It may use the Java client, {@code dev.synod.shedlock}, Spring, Reactor and

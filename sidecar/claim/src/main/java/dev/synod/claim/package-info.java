@@ -7,7 +7,7 @@
  * <p>In: what the owner of a claim wants, and the results of calls. Out: calls, grants and losses.
  *
  * <p>It is deterministic: time, timers, random numbers and calls come through
- * {@link dev.synod.claim.ClaimSession} and {@link dev.synod.claim.ClaimOwner}. It uses only Java 17.
+ * {@link dev.synod.claim.ClaimSession} and {@link dev.synod.claim.ClaimOwner}.
  */
 @NullMarked
 package dev.synod.claim;

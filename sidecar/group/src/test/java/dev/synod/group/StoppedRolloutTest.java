@@ -23,9 +23,9 @@ final class StoppedRolloutTest {
     private final List<Pod> ready = new ArrayList<>();
 
     private static void assertThatAnOldPodStays(int replicas, int afterSeconds, Consumer<Story> accident) {
-        String combination = "ROLLOUT VERSION_FAILS_ONE %s 6 DEFAULT WORK MIN_READY_SECONDS";
+        String combination = "ROLLOUT VERSION_FAILS_ONE " + replicas + " 6 DEFAULT WORK MIN_READY_SECONDS";
         int[] seconds = {0};
-        var story = new Story(Combination.parse(combination.formatted(replicas)), now -> {
+        var story = new Story(Combination.parse(combination), now -> {
             if (now.workload.version == 1 && seconds[0]++ == afterSeconds) {
                 accident.accept(now);
             }

@@ -134,19 +134,22 @@ public final class JobClaim {
     public void pinged(int jobs) {
         handle(() -> {
             long nowMillis = owner.nowMillis(); // in every phase, so that a SteadyClock notices a jump
-            if (phase == Phase.PAUSED) {
-                enter(Phase.UPDATING);
-            } else if (phase == Phase.SLEEPING) {
-                nextRead.watch();
-                isPoll = !nextRead.isDue(nowMillis);
-                if (!isPoll || nextRead.needsPoll(jobs)) {
-                    enter(Phase.READING);
-                } else {
-                    nextRead.setAlarm();
+            switch (phase) {
+                case PAUSED -> enter(Phase.UPDATING);
+                case SLEEPING -> {
+                    nextRead.watch();
+                    isPoll = !nextRead.isDue(nowMillis);
+                    if (!isPoll || nextRead.needsPoll(jobs)) {
+                        enter(Phase.READING);
+                    } else {
+                        nextRead.setAlarm();
+                    }
                 }
-            } else if (phase == Phase.RUNNING) {
-                nextRead.watch();
-                checkRun();
+                case RUNNING -> {
+                    nextRead.watch();
+                    checkRun();
+                }
+                default -> {}
             }
         });
     }

@@ -1,7 +1,6 @@
 package dev.synod.member;
 
 import dev.synod.paxos.Replica;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -71,7 +70,7 @@ final class UnansweredForwards {
             return List.of();
         }
         Map<Long, Proposal> doubted = forwarded.headMap(doubtedId, true);
-        List<Proposal> lost = new ArrayList<>(doubted.values());
+        List<Proposal> lost = List.copyOf(doubted.values());
         doubted.clear();
         return lost;
     }

@@ -41,6 +41,6 @@ record Selection(String type, String method) {
                 methods.add(selection.method());
             }
         }
-        return methods;
+        return List.copyOf(methods);
     }
 }

@@ -194,7 +194,7 @@ public final class YamlObject {
                 }
                 texts.add(scalar.getValue());
             }
-            return texts;
+            return List.copyOf(texts);
         }
         throw wrong(name, "no list", "a list such as [a, b]");
     }

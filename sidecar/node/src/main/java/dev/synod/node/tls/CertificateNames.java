@@ -32,6 +32,6 @@ public final class CertificateNames {
         } catch (CertificateParsingException e) {
             return List.of();
         }
-        return found;
+        return List.copyOf(found);
     }
 }

@@ -9,7 +9,6 @@ import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Knobs;
 import dev.synod.simulation.port.Workload;
 import dev.synod.state.Outcome;
-import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import java.util.ArrayList;
@@ -357,14 +356,11 @@ final class CoordinationWorkload implements Workload {
     }
 
     private static void refused(App app, Ask ask, Reply.Refused refused) {
-        Refusal reason = refused.reason();
-        if (reason == Refusal.SESSION_ENDED || reason == Refusal.SESSION_NOT_FOUND) {
-            app.loseSession();
-        } else if (reason == Refusal.LOCK_NOT_HELD || reason == Refusal.NOT_LEADER
-                || reason == Refusal.CANDIDATE_NOT_FOUND) {
-            app.held.remove(ask.claim());
-        } else if (reason == Refusal.TOO_MANY_OUTSTANDING) {
-            app.ackedBelow = app.lastRequest;
+        switch (refused.reason()) {
+            case SESSION_ENDED, SESSION_NOT_FOUND -> app.loseSession();
+            case LOCK_NOT_HELD, NOT_LEADER, CANDIDATE_NOT_FOUND -> app.held.remove(ask.claim());
+            case TOO_MANY_OUTSTANDING -> app.ackedBelow = app.lastRequest;
+            default -> {}
         }
     }
 

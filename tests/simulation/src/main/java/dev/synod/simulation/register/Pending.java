@@ -133,7 +133,7 @@ final class Pending {
             }
         }
         granted.removeAll(servable);
-        return servable;
+        return List.copyOf(servable);
     }
 
     int readsWaiting() {

@@ -76,7 +76,7 @@ final class SlowEpisodes {
                 faults.add(fault(now + 1 + machine, FaultKind.STARVE, machine, length, millis(20, 150)));
             }
         }
-        return faults;
+        return List.copyOf(faults);
     }
 
     private long millis(long low, long high) {

@@ -95,14 +95,11 @@ final class WatchConnection extends StreamConnection {
 
     @Override
     void begin() {
-        if (route == Route.OBSERVE) {
-            observe();
-        } else if (route == Route.OBSERVE_GROUP) {
-            observeGroup();
-        } else if (route == Route.CHANGES) {
-            changes();
-        } else {
-            list("");
+        switch (route) {
+            case OBSERVE -> observe();
+            case OBSERVE_GROUP -> observeGroup();
+            case CHANGES -> changes();
+            case null, default -> list("");
         }
     }
 
