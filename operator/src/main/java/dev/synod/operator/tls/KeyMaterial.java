@@ -182,7 +182,7 @@ public record KeyMaterial(String certificate, String key) {
         } catch (CertificateParsingException e) {
             return Set.of();
         }
-        return found;
+        return Set.copyOf(found);
     }
 
     /** Splits a text with several certificates. */

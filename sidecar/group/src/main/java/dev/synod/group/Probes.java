@@ -17,9 +17,8 @@ import java.util.function.Predicate;
  *   get other shards, and the last one also gets all that no pod of its version has tried. So Kubernetes
  *   keeps an old pod until each shard has worked in the new version.
  *   <li>Otherwise it gets an even share from those that have the most.
- *   <li>It also gets each shard that has worked in another version after a failure in a third one, or in
- *   its own.
- *   <li>A shard that is paused or stuck is excused. So is any other that also keeps failing in the other pods.
+ *   <li>It also gets each shard that has failed in some version, and has then worked only in another one.
+ *   <li>A shard that is paused or stuck is excused. So is any other that keeps failing in the other pods too.
  *   If no pod is ready, any shard will do, unless one has already failed in its probe.
  * </ol>
  */

@@ -2,9 +2,9 @@ package dev.synod.job;
 
 import dev.synod.claim.ClaimSession;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,8 @@ public final class JobWatches {
     private static final long REFUSED_NANOS = 10_000_000_000L;
 
     private final ClaimSession session;
-    private final Map<String, Watch> singles = new HashMap<>(0);
-    private final Map<String, Watch> folders = new HashMap<>(0);
+    private final Map<String, Watch> singles = new TreeMap<>();
+    private final Map<String, Watch> folders = new TreeMap<>();
 
     /** Receives the events of one call for a watch, until that is cancelled. */
     public interface Events {
@@ -110,7 +110,7 @@ public final class JobWatches {
         private final String name;
         private final boolean isFolder;
         /** By the name of the job. */
-        private final Map<String, List<Follower>> followers = new HashMap<>(2);
+        private final Map<String, List<Follower>> followers = new TreeMap<>();
         private Runnable cancel = () -> {};
         private boolean isOpen;
         private boolean isStarted;
@@ -140,7 +140,7 @@ public final class JobWatches {
         @Override
         public void started() {
             isStarted = true;
-            followers.keySet().stream().sorted().toList().forEach(job -> changed(job, UNKNOWN_REVISION));
+            List.copyOf(followers.keySet()).forEach(job -> changed(job, UNKNOWN_REVISION));
         }
 
         @Override
