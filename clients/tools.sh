@@ -4,12 +4,14 @@
 clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export npm_config_fund=false npm_config_audit=false npm_config_update_notifier=false
 
-# python_environment FOLDER REQUIREMENTS
+# python_environment FOLDER REQUIREMENTS: an environment keeps its interpreter, so another Python recreates it.
 python_environment() {
-    if ! cmp -s "$2" "$1/installed"; then
+    local wanted
+    wanted=$(python3 --version && cat "$2")
+    if [[ $wanted != "$(cat "$1/installed" 2>/dev/null)" ]]; then
         python3 -m venv --clear "$1"
         "$1/bin/pip" install -q -r "$2"
-        cp "$2" "$1/installed"
+        echo "$wanted" >"$1/installed"
     fi
 }
 
