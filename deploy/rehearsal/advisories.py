@@ -12,7 +12,7 @@ import json
 import sqlite3
 import sys
 import tarfile
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from http.server import HTTPServer, SimpleHTTPRequestHandler
 from pathlib import Path
 
@@ -60,7 +60,7 @@ def write_database(file: Path, built: str) -> None:
 
 def publish(folder: Path, age: timedelta) -> None:
     folder.mkdir(parents=True)
-    built = (datetime.now(timezone.utc) - age).strftime("%Y-%m-%dT%H:%M:%SZ")
+    built = (datetime.now(UTC) - age).strftime("%Y-%m-%dT%H:%M:%SZ")
     write_database(folder / "vulnerability.db", built)
     archive = folder / "database.tar.gz"
     with tarfile.open(archive, "w:gz") as tar:

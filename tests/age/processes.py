@@ -28,7 +28,7 @@ def until(check, *arguments):
     while True:
         try:
             return check(*arguments)
-        except (AssertionError, OSError, http.client.HTTPException):
+        except AssertionError, OSError, http.client.HTTPException:
             if time.monotonic() > deadline:
                 raise
         time.sleep(0.2)

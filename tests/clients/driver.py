@@ -36,7 +36,7 @@ class Command:
 
         try:
             return await asyncio.wait_for(search(), PATIENCE_SECONDS)
-        except asyncio.TimeoutError:
+        except TimeoutError:
             raise Failure(f"{self}: waited in vain for {kinds}; the last events: {self.events[-2:]}") from None
 
     def tell(self, verb: str) -> None:

@@ -184,7 +184,7 @@ class Schedule:
         lead = max(seconds(run["started"]) - began[int(run["fencingToken"])] for run in runs)
         require(lead > 0, f"libfaketime has not set the clock of {fast.name} ahead")
         places = itertools.cycle((fast, self._cluster.home, slow, self._cluster.away))
-        await asyncio.gather(*map(self._join, self._replicas, places))
+        await asyncio.gather(*map(self._join, self._replicas, places, strict=False))
 
     async def _join(self, replica: Driver, sidecar: Sidecar | None = None) -> None:
         sidecar = sidecar or self._random.choice(self._sidecars())

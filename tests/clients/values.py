@@ -43,7 +43,7 @@ class Case:
         self._client: Command
         self._rival = ""
 
-    async def run(self, steps: Callable[["Case"], Awaitable[None]]) -> None:
+    async def run(self, steps: Callable[[Case], Awaitable[None]]) -> None:
         await self._connect(self._sidecar)
         try:
             await steps(self)

@@ -85,7 +85,7 @@ class Operator:
                 connection.request("GET", page, headers=headers or {})
                 response = connection.getresponse()
                 return response.read().decode() if response.status == 200 else None
-        except (OSError, http.client.HTTPException):
+        except OSError, http.client.HTTPException:
             return None
 
     def metrics_with_names(self):

@@ -5,7 +5,7 @@ import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pytest
 from support import PATIENCE, Script, run, until
@@ -114,7 +114,7 @@ def test_a_failed_run_is_recorded_and_the_job_continues(script, threads, caplog)
     waiting = script.hold()
     threads.submit(script.client.close)
     script.confirm(waiting, "NOT_STARTED")
-    assert planned == [datetime(1970, 1, 1, 0, 1, tzinfo=timezone.utc)] * 2
+    assert planned == [datetime(1970, 1, 1, 0, 1, tzinfo=UTC)] * 2
     assert [record.levelname for record in caplog.records] == ["ERROR"] * 3
 
 

@@ -1,7 +1,6 @@
 """A cancellation ends `await asyncio.to_thread(work)`, but the hold stays until `work` has returned."""
 
 import asyncio
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -93,12 +92,11 @@ def test_a_plain_with_keeps_its_lock_after_a_timeout(client):
     asyncio.run(main())
 
 
-@pytest.mark.skipif(sys.version_info < (3, 11), reason="it has no task groups")
 def test_a_lock_stays_for_a_thread_that_a_task_group_has_cancelled(client):
     work = Work()
 
     async def main():
-        with suppress(ExceptionGroup):  # noqa: F821
+        with suppress(ExceptionGroup):
             async with client.lock("a"), asyncio.TaskGroup() as group:
                 group.create_task(asyncio.to_thread(work))
                 await asyncio.to_thread(work.started.wait, PATIENCE)
@@ -127,7 +125,7 @@ def test_a_lock_stays_for_a_thread_whose_sibling_has_failed(client):
 def test_a_block_that_fails_on_such_a_thread_frees_its_lock(client):
     def work():
         with suppress(asyncio.TimeoutError), client.lock("a"):
-            raise asyncio.TimeoutError
+            raise TimeoutError
         return holders(client, "a")
 
     assert not asyncio.run(asyncio.to_thread(work))

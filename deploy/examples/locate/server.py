@@ -46,7 +46,7 @@ def forward(owner: Owner, key: str, deadline: float) -> Answer:
     except ConnectionRefusedError:  # nothing was sent, and the shards of a dead owner move within its TTL
         owner.moved.wait(deadline - time.monotonic())
         return MISDIRECTED
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return 504, "The owner did not answer, so the outcome is unknown.\n"
 
 

@@ -1,6 +1,6 @@
 # The three images of docs/use/three-languages.md. The build context is the folder of a release.
 
-FROM python:3.13-slim AS python
+FROM python:3.15-slim AS python
 COPY python/synod_client-*.whl examples/three-languages/app.py /app/
 RUN pip install --no-index /app/*.whl
 USER 65532

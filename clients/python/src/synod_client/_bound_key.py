@@ -1,16 +1,12 @@
 """The hold of a key, whose request is also a write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import TypeVar
+from typing import Self
 
 from ._errors import InvalidArgument
 from ._fences import Fences, Write
 from ._hold import Hold
-
-Self = TypeVar("Self", bound="BoundKey")
 
 
 class BoundKey(Hold):
@@ -26,11 +22,11 @@ class BoundKey(Hold):
         """The revision at which the key was stored."""
         return self._granted().token
 
-    def _acquire(self: Self, attempt: object) -> Self:
+    def _acquire(self, attempt: object) -> Self:
         with self._as_write():
             return super()._acquire(attempt)
 
-    async def _acquire_async(self: Self, attempt: object) -> Self:
+    async def _acquire_async(self, attempt: object) -> Self:
         with self._as_write():
             return await super()._acquire_async(attempt)
 

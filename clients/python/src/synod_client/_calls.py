@@ -2,11 +2,10 @@
 
 import asyncio
 import inspect
-import sys
 from collections.abc import Callable, Coroutine
 from contextvars import Context, ContextVar
 from functools import wraps
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 from urllib.parse import quote
 
 from ._arguments import checked_key
@@ -15,9 +14,7 @@ from ._session import Session
 from ._sidecar import Message
 from ._waiting import Changes, now
 
-Result = TypeVar("Result")
-Async = Coroutine[Any, Any, Result]
-Method = TypeVar("Method", bound=Callable[..., Async[Any]])
+type Async[Result] = Coroutine[Any, Any, Result]
 # When an async call began. The wait for a thread counts towards its timeout.
 _began: ContextVar[float] = ContextVar("synod_began")
 
@@ -27,7 +24,7 @@ def call_began() -> float:
     return _began.get(now())
 
 
-def takes_arguments_at_once(method: Method) -> Method:
+def takes_arguments_at_once[Method: Callable[..., Async[Any]]](method: Method) -> Method:
     """For a `def` that returns a coroutine, and otherwise behaves like an `async def`.
 
     An `async def` may start later, in a task. By then a buffer may have changed.
@@ -43,12 +40,8 @@ def takes_arguments_at_once(method: Method) -> Method:
         except SynodError as error:
             return fail(error)
 
-    # unittest.mock and frameworks look for these marks.
-    if sys.version_info >= (3, 12):
-        inspect.markcoroutinefunction(call)
-    else:
-        vars(call)["_is_coroutine"] = vars(asyncio.coroutines)["_is_coroutine"]
-    return cast(Method, call)
+    # unittest.mock and frameworks look for this mark.
+    return cast(Method, inspect.markcoroutinefunction(call))
 
 
 class Calls(ProcessBound):
@@ -78,7 +71,7 @@ class Calls(ProcessBound):
         deadline = session.sidecar.startup.since(began) + session.sidecar.timeout
         return session.sidecar.call(method, {"namespace": self._namespace, **request}, deadline, writes)
 
-    async def _in_thread(self, call: Callable[[], Result]) -> Result:
+    async def _in_thread[Result](self, call: Callable[[], Result]) -> Result:
         await self._session().sidecar.startup.wait_async()  # a task can be cancelled here, but not in the thread
         context = Context()
         context.run(_began.set, now())
@@ -130,7 +123,7 @@ class Caller:
             await changes.wait_async(seconds_left)
 
 
-def run_blocking(coroutine: Async[Result]) -> Result:
+def run_blocking[Result](coroutine: Async[Result]) -> Result:
     """Runs a coroutine whose Caller is blocking."""
     try:
         coroutine.send(None)

@@ -1,7 +1,5 @@
 """A candidate, which campaigns in the background."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from functools import partial
@@ -46,7 +44,7 @@ class Candidate(ProcessBound):
         self.leading(wait=timeout).acquire().release()
         return self._campaign.confirm_election()
 
-    async def wait_until_elected_async(self, timeout: float | None = None) -> Hold:
+    async def wait_until_elected_async(self, timeout: float | None = None) -> Hold:  # noqa: ASYNC109
         """Like `wait_until_elected()`."""
         (await self.leading(wait=timeout).acquire_async()).release()
         return self._campaign.confirm_election()

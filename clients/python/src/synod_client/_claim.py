@@ -1,7 +1,5 @@
 """The state of one hold, which the application and the thread of the session share without a mutex."""
 
-from __future__ import annotations
-
 import inspect
 import math
 import threading

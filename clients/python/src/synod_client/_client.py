@@ -1,11 +1,10 @@
 """The entry point of the package."""
 
-from __future__ import annotations
-
 import os
 import socket
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterable
 from functools import partial
+from typing import Any
 
 from ._arguments import (
     checked_name,
@@ -22,7 +21,7 @@ from ._arguments import (
 )
 from ._candidate import Campaign, Candidate
 from ._claim import Claim
-from ._decorator import Function, decorate
+from ._decorator import decorate
 from ._group import Group
 from ._hold import Hold, LockSet
 from ._job import Job, Run
@@ -85,7 +84,7 @@ class Client(ValueCalls, WriteCalls):
         request = lock_set_request(names, shared)
         return LockSet(self._session, Claim(",".join(request["locks"]["names"]), request, checked_wait(wait)))
 
-    def locked(
+    def locked[Function: Callable[..., Any]](
         self, name: str, *, wait: float | None = None, shared: bool = False, permits: int | None = None
     ) -> Callable[[Function], Function]:
         """Returns a decorator that runs each call of a `def` or `async def` in the block of `lock()`.
@@ -104,7 +103,7 @@ class Client(ValueCalls, WriteCalls):
         """Starts to campaign in the background. The candidate never leads in a forked child."""
         return Campaign(self._session, name, election_request(name, value)).start()
 
-    def job(
+    def job[Function: Callable[..., Any]](
         self,
         name: str,
         schedule: str,
@@ -200,7 +199,7 @@ class Client(ValueCalls, WriteCalls):
         """Returns the leader of an election, or None if it has no candidate."""
         return to_leader(self._call("ElectionService/GetLeader", {"name": checked_name(name)}).get("leader"))
 
-    def observe(self, name: str, *, on_current: OnCurrent = None) -> Generator[Leader | None, None, None]:
+    def observe(self, name: str, *, on_current: OnCurrent = None) -> Generator[Leader | None]:
         """Yields the leader of an election, or None: at once, and after each change, like `watch()`."""
         yield from states(follow(self._session(), self._path("observe", checked_name(name)), leaders), on_current)
 
@@ -263,7 +262,7 @@ class Client(ValueCalls, WriteCalls):
         """Like `leader()`."""
         return await self._in_thread(partial(self.leader, name))
 
-    def observe_async(self, name: str, *, on_current: OnCurrent = None) -> AsyncGenerator[Leader | None, None]:
+    def observe_async(self, name: str, *, on_current: OnCurrent = None) -> AsyncGenerator[Leader | None]:
         """Like `observe()`, for `async for`."""
         return states_async(follow(self._session(), self._path("observe", checked_name(name)), leaders), on_current)
 

@@ -4,14 +4,12 @@ import inspect
 from collections.abc import AsyncGenerator, Callable, Generator
 from concurrent.futures import Future
 from functools import wraps
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ._hold import Hold
 
-Function = TypeVar("Function", bound=Callable[..., Any])
 
-
-def decorate(new_hold: Callable[[], Hold], function: Function) -> Function:
+def decorate[Function: Callable[..., Any]](new_hold: Callable[[], Hold], function: Function) -> Function:
     if not callable(function) or isinstance(function, type | staticmethod):
         raise TypeError(f"{function!r} is not a function. Put @locked(...) directly above `def` or `async def`.")
     refuse_generator(function)

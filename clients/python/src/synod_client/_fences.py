@@ -1,7 +1,5 @@
 """What ties a write to holds: its fences, and the blocks that must know whether it may have happened."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

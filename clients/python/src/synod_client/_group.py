@@ -1,15 +1,13 @@
 """Groups, as the application sees them."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from functools import partial
+from typing import Any
 
 from ._arguments import SHARDS_MAX, is_seconds, require
 from ._calls import Calls
-from ._decorator import Function
 from ._errors import ProcessBound
 from ._locator import Locator, Locators, Owner, Search
 from ._membership import Membership, Shard
@@ -36,7 +34,7 @@ class Group(ProcessBound):
         """The number of shards that was given to `Client.group()`."""
         return int(self._request["group"]["shards"])
 
-    def each(self, work: Function) -> Function:
+    def each[Function: Callable[..., Any]](self, work: Function) -> Function:
         """A decorator that joins the group, and calls a `def` on its own thread for each shard of this replica.
 
         The work must end when `shard.lost` is set. If it ends earlier, it starts again after a pause; an exception is
@@ -120,7 +118,7 @@ class Group(ProcessBound):
         """Returns the live replicas, sorted by identity."""
         return self._read().replicas
 
-    def watch(self, *, on_current: OnCurrent = None) -> Generator[GroupView, None, None]:
+    def watch(self, *, on_current: OnCurrent = None) -> Generator[GroupView]:
         """Yields the group: at once, and after each change, like `Client.watch()`."""
         yield from states(self._follow(), on_current)
 
@@ -132,7 +130,7 @@ class Group(ProcessBound):
         """Like `replicas()`."""
         return await self._client._in_thread(self.replicas)
 
-    def watch_async(self, *, on_current: OnCurrent = None) -> AsyncGenerator[GroupView, None]:
+    def watch_async(self, *, on_current: OnCurrent = None) -> AsyncGenerator[GroupView]:
         """Like `watch()`, for `async for`."""
         return states_async(self._follow(), on_current)
 

@@ -1,23 +1,18 @@
 """Locks and leaderships, as the application sees them."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import math
-import sys
 import threading
 import weakref
 from collections.abc import Callable, Coroutine
 from functools import partial
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, TypeVar
+from typing import TYPE_CHECKING, Any, Literal, NamedTuple, Protocol, Self
 
 from ._claim import Block, Claim, entered
 from ._errors import InvalidArgument, LockLost, LockTimeout, ProcessBound, SynodError, is_temporary
 from ._threads import threads_of
 from ._waiting import now
-
-Self = TypeVar("Self", bound="Hold")
 
 
 class Source(Protocol):
@@ -140,11 +135,11 @@ class Hold(ProcessBound):
                 raise LockLost(str(error), error.reason)
             raise LockLost(f"{self._claim.title} is not held. Use it only inside its block.", "LOCK_NOT_HELD")
 
-    def acquire(self: Self) -> Self:
+    def acquire(self) -> Self:
         """Blocks until the hold is granted, or raises LockTimeout. Always release it, also after a loss."""
         return self._acquire(object())
 
-    async def acquire_async(self: Self) -> Self:
+    async def acquire_async(self) -> Self:
         """Like `acquire()`. If the task is cancelled, it holds nothing."""
         return await self._acquire_async(object())
 
@@ -164,7 +159,7 @@ class Hold(ProcessBound):
             raise InvalidArgument("This hold is not acquired yet. Use `with`, or acquire().", "ARGUMENT_INVALID")
         return True
 
-    def __enter__(self: Self) -> Self:
+    def __enter__(self) -> Self:
         return self._acquire(self._block(None))
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
@@ -175,7 +170,7 @@ class Hold(ProcessBound):
         if error is None:
             self._raise_loss(maybe_applied)
 
-    async def __aenter__(self: Self) -> Self:
+    async def __aenter__(self) -> Self:
         await self._acquire_async(self._block(asyncio.current_task()))
         self._task = asyncio.current_task()
         self._listener = partial(asyncio.get_running_loop().call_soon_threadsafe, self._cancel_task)
@@ -194,7 +189,7 @@ class Hold(ProcessBound):
         only_ours = bool(self._cancellations)
         if only_ours or self._claim.cancelled or error is not None:
             self._keep_for_threads()
-        if sys.version_info >= (3, 11) and task:
+        if task:
             for _ in self._cancellations:
                 only_ours = task.uncancel() == 0
         maybe_applied = self._report_writes(error)
@@ -259,7 +254,7 @@ class Hold(ProcessBound):
         statement = self._statements.pop(thread, None)  # there is none with ExitStack
         return Block(thread, task, statement if statement and statement() else lambda: True)
 
-    def _acquire(self: Self, attempt: object) -> Self:
+    def _acquire(self, attempt: object) -> Self:
         try:
             self._claim.changes.wait(self._ask(attempt))
             return self._outcome()
@@ -267,7 +262,7 @@ class Hold(ProcessBound):
             self._withdraw(attempt)
             raise
 
-    async def _acquire_async(self: Self, attempt: object) -> Self:
+    async def _acquire_async(self, attempt: object) -> Self:
         try:
             await self._claim.changes.wait_async(self._ask(attempt))
             return self._outcome()
@@ -317,7 +312,7 @@ class Hold(ProcessBound):
         own = self._source.namespace if self._source else ""
         return name if own in ("", reader) or name.startswith("@") else f"@{own}/{name}"
 
-    def _outcome(self: Self) -> Self:
+    def _outcome(self) -> Self:
         claim = self._claim
         if not claim.ended:
             return self

@@ -1,7 +1,5 @@
 """Scheduled jobs. The sidecar keeps the schedule, and grants a hold when a run is due."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Finds the shards of keys. One thread for each group replaces the state, and callers read it without a mutex."""
 
-from __future__ import annotations
-
 import copy
 import itertools
 import math

@@ -1,7 +1,5 @@
 """The part that this process plays in a group. The sidecar decides on the shards; this only starts their blocks."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import math

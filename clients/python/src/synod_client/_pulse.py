@@ -1,7 +1,5 @@
 """Notices that an event loop no longer runs its callbacks, as during a synchronous call in a task."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """A key that stays bound. It is one hold of the key after the other, and each lasts until the next one has the key."""
 
-from __future__ import annotations
-
 import copy
 import math
 from collections import deque

@@ -1,7 +1,5 @@
 """The end of a session whose stream was given up. It is renewed while its work runs, and then closed."""
 
-from __future__ import annotations
-
 import time
 from typing import Protocol
 

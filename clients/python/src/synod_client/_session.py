@@ -17,7 +17,7 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from ._claim import Claim, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
@@ -38,7 +38,6 @@ _OPEN_SECONDS = 30
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
-_Part = TypeVar("_Part")
 
 
 class Session:
@@ -91,9 +90,9 @@ class Session:
         """The number of the current session in the cluster, with which the ids of its replicas begin."""
         return str(stream.number) if (stream := self._stream) else ""
 
-    def part(self, kind: type[_Part]) -> _Part:
+    def part[Part](self, kind: type[Part]) -> Part:
         """Its only instance of a class, in which a higher floor keeps its state for this session."""
-        part: _Part = self._parts.setdefault(kind, kind())
+        part: Part = self._parts.setdefault(kind, kind())
         return part
 
     def executor(self) -> ThreadPoolExecutor:

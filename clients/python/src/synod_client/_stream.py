@@ -1,7 +1,5 @@
 """One connection of the stream Hold, which is one session of the cluster. Sending never blocks."""
 
-from __future__ import annotations
-
 import json
 import selectors
 import socket

@@ -25,7 +25,7 @@ def threads_of(claim: Claim) -> Iterator[tuple[Future[object], tuple[Claim, ...]
     for frame in _all_frames():
         if frame.f_code.co_name == "run" and frame.f_globals.get("__name__") == "concurrent.futures.thread":
             item = frame.f_locals.get("self")
-            function = getattr(item, "fn", None) or getattr(item, "task", [None])[0]  # `task` since Python 3.14
+            function = getattr(item, "task", [None])[0]
             if isinstance(future := getattr(item, "future", None), Future) and claim in (blocks := _blocks(function)):
                 yield future, blocks
 

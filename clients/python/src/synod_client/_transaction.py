@@ -1,7 +1,5 @@
 """The parts of a transaction, and what reads return."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

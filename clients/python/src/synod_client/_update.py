@@ -1,21 +1,18 @@
 """Updates by a function: read, compute, and write if nothing that was read has changed. Otherwise start again."""
 
-from __future__ import annotations
-
 import asyncio
-import gc
 import inspect
 import random
 import sys
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
-from contextvars import Context, ContextVar
+from contextvars import ContextVar
 from functools import partial
 from typing import Any
 
 from ._arguments import checked_bytes, checked_key, require, require_function, stored_value
-from ._calls import Async, Caller, Result, run_blocking
+from ._calls import Async, Caller, run_blocking
 from ._errors import InvalidArgument, ProcessBound, RevisionCompacted, SynodError, Unavailable
 from ._fences import Fences, Write
 from ._session import Session
@@ -51,16 +48,10 @@ class _Scope:
             tasks = asyncio.all_tasks() - {asyncio.current_task()}
         except RuntimeError:  # this thread runs no event loop
             return False
-        return any(self in _context_of(task).get(_scopes, ()) for task in tasks)
+        return any(self in task.get_context().get(_scopes, ()) for task in tasks)
 
 
 _scopes: ContextVar[tuple[_Scope, ...]] = ContextVar("synod_scopes", default=())
-
-
-def _context_of(task: asyncio.Task[Any]) -> Context:
-    if sys.version_info >= (3, 12):
-        return task.get_context()
-    return next((each for each in gc.get_referents(task) if isinstance(each, Context)), Context())
 
 
 class _Again(Exception):
@@ -79,7 +70,7 @@ class _Attempts:
         self._turn = Turn(frozenset())
         self._stalled = 0.0  # the time in the queue that counts towards the timeout of the next call
 
-    async def run(self, attempt: Callable[[_Attempts], Awaitable[Result]], keys: frozenset[str]) -> Result:
+    async def run[Result](self, attempt: Callable[[_Attempts], Awaitable[Result]], keys: frozenset[str]) -> Result:
         turns, pause_max = self._session.turns, _PAUSE_SECONDS_MIN
         try:
             while True:
@@ -309,7 +300,7 @@ async def transact(caller: Caller, function: Callable[[Any], Any], fences: Fence
     return await _repeat(caller, fences, lambda attempts: kind(attempts)._run(function), frozenset())
 
 
-async def _repeat(
+async def _repeat[Result](
     caller: Caller, fences: Fences, attempt: Callable[[_Attempts], Awaitable[Result]], keys: frozenset[str]
 ) -> Result:
     with Write(fences) as write:

@@ -1,7 +1,5 @@
 """The calls of a client that read, follow and bind values."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, Generator, Iterator
 from contextlib import aclosing, closing
 from functools import partial
@@ -36,7 +34,7 @@ class ValueCalls(Calls):
         """Returns all keys under a prefix with their values, at one revision: by default the newest."""
         return self._list(_list_request(prefix, 0, at_revision))
 
-    def pages(self, prefix: str = "", *, size: int = 0, at_revision: int = 0) -> Generator[Listing, None, None]:
+    def pages(self, prefix: str = "", *, size: int = 0, at_revision: int = 0) -> Generator[Listing]:
         """Like `list_values()`, in pages of at most `size` keys and about 1 MiB, which are read one by one.
 
         It raises RevisionCompacted if the history of their revision is gone before the last page.
@@ -66,7 +64,7 @@ class ValueCalls(Calls):
         """
         return run_blocking(Cache(self, prefix, on_change)._start(Caller(self, blocking=True)))
 
-    def watch(self, prefix: str = "", *, on_current: OnCurrent = None) -> Generator[dict[str, Value], None, None]:
+    def watch(self, prefix: str = "", *, on_current: OnCurrent = None) -> Generator[dict[str, Value]]:
         """Yields all values under a prefix: at once, and after each change, until the client is closed.
 
         It outlasts any outage, and then continues with the current values, so it may skip states in between. The loop
@@ -75,7 +73,7 @@ class ValueCalls(Calls):
         """
         yield from states(follow(self._session(), self._path("watch", prefix), views), on_current)
 
-    def changes(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Change, None, None]:
+    def changes(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Change]:
         """Yields each change under a prefix once and in order, also after an outage, until the client is closed.
 
         After `list_values()`, pass its revision + 1. With 0, it begins when the loop does. It raises RevisionCompacted
@@ -86,7 +84,7 @@ class ValueCalls(Calls):
             for batch in batches:
                 yield from batch.changes
 
-    def batches(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Batch, None, None]:
+    def batches(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Batch]:
         """Like `changes()`, with one item for each revision, so that the loop never sees half a transaction."""
         yield from states(self._batches(prefix, from_revision), None)
 
@@ -102,9 +100,7 @@ class ValueCalls(Calls):
         """Like `list_values()`."""
         return await self._in_thread(partial(self.list_values, prefix, at_revision=at_revision))
 
-    async def pages_async(
-        self, prefix: str = "", *, size: int = 0, at_revision: int = 0
-    ) -> AsyncGenerator[Listing, None]:
+    async def pages_async(self, prefix: str = "", *, size: int = 0, at_revision: int = 0) -> AsyncGenerator[Listing]:
         """Like `pages()`, for `async for`."""
         pages = self.pages(prefix, size=size, at_revision=at_revision)
         while page := await self._in_thread(lambda: next(pages, None)):
@@ -119,15 +115,15 @@ class ValueCalls(Calls):
         """Like `cache()`, but `on_change` runs on this event loop, and may be an `async def`."""
         return await Cache(self, prefix, on_change)._start(Caller(self, blocking=False))
 
-    def watch_async(self, prefix: str = "", *, on_current: OnCurrent = None) -> AsyncGenerator[dict[str, Value], None]:
+    def watch_async(self, prefix: str = "", *, on_current: OnCurrent = None) -> AsyncGenerator[dict[str, Value]]:
         """Like `watch()`, for `async for`."""
         return states_async(follow(self._session(), self._path("watch", prefix), views), on_current)
 
-    def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change, None]:
+    def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change]:
         """Like `changes()`, for `async for`."""
         return _each_change(states_async(self._batches(prefix, from_revision), None))
 
-    def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch, None]:
+    def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch]:
         """Like `batches()`, for `async for`."""
         return states_async(self._batches(prefix, from_revision), None)
 
@@ -174,7 +170,7 @@ class ValueCalls(Calls):
         return follow(self._session(), self._path("changes", prefix), read, lambda: position)
 
 
-async def _each_change(batches: AsyncGenerator[Batch, None]) -> AsyncGenerator[Change, None]:
+async def _each_change(batches: AsyncGenerator[Batch]) -> AsyncGenerator[Change]:
     async with aclosing(batches):
         async for batch in batches:
             for change in batch.changes:

@@ -8,7 +8,7 @@ from collections.abc import AsyncGenerator, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from itertools import islice
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ._arguments import require_function
 from ._errors import SynodError, forked, from_sidecar, is_temporary, log
@@ -16,11 +16,10 @@ from ._session import Session
 from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import now
 
-State = TypeVar("State")
 # Each step has the new states of one message, if any. So it ends soon, and a cancelled task leaves no blocked thread.
-Steps = Generator[list[State], None, None]
+type Steps[State] = Generator[list[State]]
 # The same, with None as a step while the stream is broken.
-Progress = Generator[list[State] | None, None, None]
+type Progress[State] = Generator[list[State] | None]
 OnCurrent = Callable[[bool], object] | None
 _SILENCE_SECONDS = 10
 
@@ -78,7 +77,7 @@ def leaders(messages: Iterator[Message]) -> Steps[Leader | None]:
         yield [leader] if state or leader != previous else []
 
 
-def follow(
+def follow[State](
     session: Session,
     path: str,
     read: Callable[[Iterator[Message]], Steps[State]],
@@ -123,7 +122,7 @@ class _Currency:
             require_function("on_current", on_current)
         self._on_current, self._current = on_current, False
 
-    def handled(self, step: list[State] | None) -> None:
+    def handled[State](self, step: list[State] | None) -> None:
         current = step is not None and (self._current or bool(step))
         if current != self._current:
             self._current = current
@@ -134,14 +133,14 @@ class _Currency:
         self.handled(None)
 
 
-def states(steps: Progress[State], on_current: OnCurrent) -> Generator[State, None, None]:
+def states[State](steps: Progress[State], on_current: OnCurrent) -> Generator[State]:
     with closing(_Currency(on_current)) as currency, closing(steps):
         for step in steps:
             yield from step or ()
             currency.handled(step)
 
 
-async def states_async(steps: Progress[State], on_current: OnCurrent) -> AsyncGenerator[State, None]:
+async def states_async[State](steps: Progress[State], on_current: OnCurrent) -> AsyncGenerator[State]:
     currency, thread = _Currency(on_current), ThreadPoolExecutor(1, "synod-watch")
     try:
         while taken := await asyncio.wrap_future(thread.submit(lambda: list(islice(steps, 1)))):

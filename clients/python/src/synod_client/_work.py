@@ -10,7 +10,6 @@ import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from functools import cache
-from typing import Generic, TypeVar
 
 from ._claim import FAILED, LOST, NOT_STARTED, SUCCEEDED, Claim
 from ._decorator import finished, refuse_generator
@@ -20,10 +19,9 @@ from ._session import end_all_work
 from ._waiting import start_thread
 
 _ERROR_LENGTH_MAX = 200
-Granted = TypeVar("Granted", bound=Hold)
 
 
-class Work(Generic[Granted]):
+class Work[Granted: Hold]:
     """Runs a function of the application in the block of a hold, and records how it ended."""
 
     def __init__(self, function: Callable[[Granted], object]) -> None:
@@ -52,8 +50,7 @@ class Work(Generic[Granted]):
                 except asyncio.CancelledError as error:
                     if hold.held and hold._claim.moving:
                         return  # the work has ended as it was asked to
-                    # Python 3.10 cannot tell whether this task was cancelled, or one that the work awaited.
-                    if hold.held and not getattr(asyncio.current_task(), "cancelling", lambda: 1)():
+                    if hold.held and (task := asyncio.current_task()) and not task.cancelling():
                         raise RuntimeError("The work has awaited a task that was cancelled.") from error
                     raise
 

@@ -1,13 +1,10 @@
 """The calls of a client that write values."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
-from typing import Generic
 
 from ._arguments import ABSENT, checked_key, checked_list, checked_number, require, stored_value
-from ._calls import Async, Caller, Calls, Result, run_blocking, takes_arguments_at_once
+from ._calls import Async, Caller, Calls, run_blocking, takes_arguments_at_once
 from ._fences import Fences, WhileHeld, Write
 from ._sidecar import Message
 from ._transaction import CommitResult, Condition, Operation, to_commit_result
@@ -16,7 +13,7 @@ from ._watch import Value
 
 
 @dataclass(frozen=True)
-class _Request(Generic[Result]):
+class _Request[Result]:
     method: str
     message: Message
     to_result: Callable[[Message], Result]
@@ -97,7 +94,7 @@ class WriteCalls(Calls):
         """Like `update()`, with a `def` that runs on the event loop. If the task is cancelled, it may take effect."""
         return update(Caller(self, blocking=False), key, change, Fences(while_held))
 
-    def transact(self, function: Callable[[Transaction], Result], *, while_held: WhileHeld = ABSENT) -> Result:
+    def transact[Result](self, function: Callable[[Transaction], Result], *, while_held: WhileHeld = ABSENT) -> Result:
         """Updates several keys at once, and returns the result of `function`, which reads and writes through `tx`.
 
         Its writes are stored together if no key that it has read was changed meanwhile. Otherwise it starts again, as
@@ -108,20 +105,20 @@ class WriteCalls(Calls):
         return result
 
     @takes_arguments_at_once
-    def transact_async(
+    def transact_async[Result](
         self, function: Callable[[AsyncTransaction], Awaitable[Result]], *, while_held: WhileHeld = ABSENT
     ) -> Async[Result]:
         """Like `transact()`, for an `async def` that awaits `tx.get`. If the task is cancelled, it may take effect."""
         return transact(Caller(self, blocking=False), function, Fences(while_held))
 
-    def _write(self, request: _Request[Result], while_held: object) -> Result:
+    def _write[Result](self, request: _Request[Result], while_held: object) -> Result:
         return run_blocking(_send(Caller(self, blocking=True), request, Fences(while_held)))
 
-    def _write_async(self, request: _Request[Result], while_held: object) -> Async[Result]:
+    def _write_async[Result](self, request: _Request[Result], while_held: object) -> Async[Result]:
         return _send(Caller(self, blocking=False), request, Fences(while_held))
 
 
-async def _send(caller: Caller, request: _Request[Result], fences: Fences) -> Result:
+async def _send[Result](caller: Caller, request: _Request[Result], fences: Fences) -> Result:
     with Write(fences) as write:
         message = request.message | fences.message(caller.namespace)
         write.sent = True
