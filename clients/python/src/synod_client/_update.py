@@ -4,6 +4,7 @@ import asyncio
 import inspect
 import random
 import sys
+import weakref
 from collections.abc import AsyncGenerator, Awaitable, Callable, Generator, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
@@ -226,7 +227,9 @@ class _Writes(ProcessBound):
         return value.data if (value := self._read[key]) else None
 
     async def _run(self, function: Callable[[Any], Any]) -> Any:
-        references = sys.getrefcount(self)
+        # Python may or may not count a local variable as an argument. It always counts the result of a call.
+        this = weakref.ref(self)
+        references = sys.getrefcount(this())
         try:
             with self._attempts.scope() as scope:
                 result = function(self)
@@ -243,7 +246,7 @@ class _Writes(ProcessBound):
         _refuse_unfinished(result, "use a def with transact(), or an async def with transact_async()")
         require(not self._reads, "The function returned before a read had ended. Await each tx.get().")
         # A task that never got the transaction cannot use it.
-        if sys.getrefcount(self) > references:
+        if sys.getrefcount(this()) > references:
             require(not scope.has_tasks(), "The function returned while its tasks could still use tx. Await them.")
         if self._written or self._attempts.is_fenced:
             await self._commit()
