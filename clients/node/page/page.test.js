@@ -77,8 +77,7 @@ test("stuck work is shown with the command that forces it, until its lock is rel
 });
 
 test("a group shows owners, a move that is stuck, and another number of shards, but not its locks", async () => {
-  let end;
-  const allowed = new Promise((resolve) => (end = resolve));
+  const { promise: allowed, resolve: end } = Promise.withResolvers();
   const groups = [["deaf-0", 4], ["deaf-1", 4], ["deaf-2", 8]].map(([pod, shards]) =>
     client(pod).group("orders", { shards }));
   const runs = [groups[0].run(() => allowed)];

@@ -76,7 +76,6 @@ export async function runBlock(claim, hold, work, { failureEndsHold = true } = {
     throw block.writes.report(error);
   } finally {
     running.delete(block);
-    if (!running.size) enclosing.disable(); // before Node 24, it slows down all promises of the process
     claim.leaveBlock();
   }
 }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import * as zlib from "node:zlib";
 import { check } from "./errors.js";
 
 /**
@@ -14,16 +15,11 @@ export function escape(text) {
 }
 
 /**
- * The CRC-32 of zlib, which Node offers only from 20.15.
+ * The CRC-32 of a key, which is the same in all clients.
  * @param {string | Uint8Array} key
  */
 export function crc32(key) {
-  let crc = ~0;
-  for (const byte of typeof key === "string" ? utf8(key) : key) {
-    crc ^= byte;
-    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0);
-  }
-  return ~crc >>> 0;
+  return zlib.crc32(typeof key === "string" ? utf8(key) : key);
 }
 
 /**

@@ -47,8 +47,7 @@ export class Scope {
     } finally {
       running.delete(this);
       if (!running.size) {
-        // Both slow down all promises of the process.
-        enclosing.disable();
+        // The hooks slow down all promises of the process.
         stopHooks?.();
         stopHooks = undefined;
       }

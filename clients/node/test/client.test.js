@@ -223,8 +223,8 @@ test("require and import give the same classes", async () => {
   const program = `const { LockLost } = require("@synod/client");
     const { startSidecar } = require("@synod/client/testing");
     import("@synod/client").then((imported) => console.log(imported.LockLost === LockLost, typeof startSidecar));`;
-  // Like Jest and Node before 20.19.
-  const NODE_OPTIONS = process.features.require_module ? "--no-experimental-require-module" : "";
+  // Like Jest, which by default cannot require an ES module.
+  const NODE_OPTIONS = "--no-require-module";
   assert.equal(await run("commonjs", program, { NODE_OPTIONS }), "true function\n");
 });
 

@@ -4,7 +4,6 @@ import { execFile } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { LockLost } from "@synod/client";
 import { begin, breakLock, call, isTaken, logged, namespace, PATIENCE_MS, run, sidecar, startProxy, synod, until } from "./fixture.js";
@@ -215,7 +214,7 @@ test("a session names a witness, and closes it at its end", async (t) => {
 
 test("a killed worker of node:cluster frees its lock before the TTL", async () => {
   const env = { SYNOD_HTTP_ENDPOINT: sidecar.httpEndpoint, SYNOD_NAMESPACE: namespace };
-  const program = fileURLToPath(new URL("worker.js", import.meta.url));
+  const program = `${import.meta.dirname}/worker.js`;
   assert.equal((await promisify(execFile)(process.execPath, [program], { env, timeout: PATIENCE_MS })).stdout, "free\n");
 });
 

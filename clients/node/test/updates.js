@@ -6,11 +6,6 @@ import { call, namespace, sidecar, startProxy, synod, until } from "./fixture.js
 const increment = (data) => `${Number(data ?? 0) + 1}`;
 const read = async (key) => (await synod.get(key))?.data.toString();
 
-function deferred() {
-  let resolve;
-  return { promise: new Promise((given) => (resolve = given)), resolve };
-}
-
 test("an update that always has conflicts lets the next one pass", async () => {
   const loser = synod.update("k", async (old) => {
     if (`${old}` !== "next") await synod.put("k", "rival");
@@ -87,7 +82,7 @@ test("updates and transactions of one key take turns in the order of their calls
 });
 
 test("a function that waits for another update of its key does not block it", async () => {
-  const { promise, resolve } = deferred();
+  const { promise, resolve } = Promise.withResolvers();
   const other = promise.then(() => synod.update("a", increment));
   await synod.update("a", async (data) => (resolve(), await other, increment(data)));
   assert.equal(await read("a"), "2");
@@ -102,7 +97,7 @@ test("an update or a transaction inside another one is refused, and stores nothi
 });
 
 test("an update may use another client, and start an update that runs after its function", async () => {
-  const { promise, resolve } = deferred();
+  const { promise, resolve } = Promise.withResolvers();
   let later;
   await synod.update("a", async () => {
     later = promise.then(() => synod.update("a", increment));
@@ -113,7 +108,7 @@ test("an update may use another client, and start an update that runs after its 
 });
 
 test("a transaction whose function leaves a task behind stores nothing", async () => {
-  const { promise: never } = deferred();
+  const { promise: never } = Promise.withResolvers();
   for (const start of [
     (tx) => ["b"].forEach(async (key) => tx.put(key, await never)),
     (tx) => void never.then((value) => tx.put("b", value)),
@@ -128,7 +123,7 @@ test("a transaction whose function leaves a task behind stores nothing", async (
 test("a transaction may await calls that leave promises of their own behind", async () => {
   await synod.transact(async (tx) => {
     await Promise.all([call("ValueService/GetValue", { key: "a" }), synod.withLock("a", {}, () => tx.get("a")), await 1]);
-    await Promise.race([deferred().promise, sleep(1).finally(() => {})]);
+    await Promise.race([Promise.withResolvers().promise, sleep(1).finally(() => {})]);
     for await (const page of synod.pages()) tx.put("a", `${page.entries.length}`);
   });
   assert.equal(await read("a"), "0");

@@ -6,7 +6,7 @@ RUN pip install --no-index /app/*.whl
 USER 65532
 CMD ["python", "/app/app.py"]
 
-FROM node:24-slim AS node
+FROM node:26-slim AS node
 WORKDIR /app
 COPY node/synod-client-*.tgz examples/three-languages/app.mjs ./
 RUN npm install ./*.tgz
