@@ -86,7 +86,7 @@ test("a group shows owners, a move that is stuck, and another number of shards, 
   runs.push(...groups.slice(1).map((group) => group.run(() => allowed)));
 
   await shows("#groups tr", /2 runningstuck.*from deaf-0 to deaf-1.*asked to stop.*deaf-2 is set to 8 shards/);
-  await shows("#groups tr", "on deaf-0 was asked to stop for a move, but still runsNext step: restart that pod");
+  await shows("#groups tr", "on deaf-0 was asked to stop for a move or a pause, but still runsNext step: restart that pod");
   assert.doesNotMatch(await page.textContent("main"), /_synod-group/);
   const left = groups.map((group) => group.leave());
   end();
