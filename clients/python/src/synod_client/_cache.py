@@ -159,5 +159,5 @@ class Cache(ProcessBound):
             self._changes.wait(lambda: 0 if call.done() or loop.is_closed() else self._until(math.inf))
             if call.done() and not call.cancelled():
                 call.result()
-        except Exception, SystemExit:
+        except (Exception, SystemExit):
             log.exception("on_change of the cache of %r ended with an exception.", self._prefix)

@@ -87,7 +87,7 @@ class Sidecar:
                 if response.status != (101 if upgrade else 200):
                     try:
                         error = from_sidecar(_read(connected, response, deadline)["error"])
-                    except LookupError, TypeError, ValueError:
+                    except (LookupError, TypeError, ValueError):
                         raise HTTPException(f"status {response.status}") from None
                     self.reached = True
                     raise error
