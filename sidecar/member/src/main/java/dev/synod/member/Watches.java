@@ -93,7 +93,7 @@ final class Watches extends Part {
     private static final int EVENTS_LARGEST = 500_000;
 
     /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
-    private static final int WATCHES_MAX = 5_120;
+    private static final int WATCHES_MAX = 10_240;
 
     /**
      * Each watch of a group gets the whole group. So the time between two messages grows with the number of

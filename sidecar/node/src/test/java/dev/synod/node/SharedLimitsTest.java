@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetLockResponse;
+import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReadOptions;
@@ -18,6 +19,9 @@ import dev.synod.coordination.v1.ReleaseLockRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.job.JobRecord;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -30,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -166,6 +171,27 @@ final class SharedLimitsTest {
         waitForTheFuture();
 
         assertOthersAreServed();
+    }
+
+    @Test
+    void watchesOfJobsLeaveAllPlacesToTheOtherWatchesOfTheirClient() {
+        var ofJob = WatchValuesRequest.newBuilder()
+                .setRange(KeyRange.newBuilder().setKey(JobRecord.KEY_PREFIX + "report")).build();
+        Function<ManagedChannel, Received<WatchValuesResponse>> watchJob = channel -> {
+            var received = new Received<WatchValuesResponse>();
+            ValueServiceGrpc.newStub(channel).watchValues(ofJob, received);
+            return received;
+        };
+        int each = CallLimits.DEFAULT.watchesMax() / 2;
+        for (int open = 0; open < CallLimits.CALLS_OF_KIND_MAX; open += each) {
+            ManagedChannel client = connect(member.node.ports());
+            Stream.generate(() -> watchJob.apply(client)).limit(each).toList().forEach(Received::next);
+        }
+        assertThat(Shown.of(watchJob.apply(channels.getFirst()).error()).reason()).isEqualTo("OVERLOADED");
+
+        for (ManagedChannel client : channels) {
+            Stream.generate(() -> watch(client)).limit(each / 2).toList().forEach(Received::next);
+        }
     }
 
     @Test

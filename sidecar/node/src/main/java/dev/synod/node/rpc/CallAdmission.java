@@ -262,6 +262,10 @@ final class CallAdmission {
         }
     }
 
+    CallPlaces places() {
+        return places;
+    }
+
     int openCalls() {
         return open.size();
     }

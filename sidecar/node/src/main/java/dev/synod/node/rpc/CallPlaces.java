@@ -1,5 +1,7 @@
 package dev.synod.node.rpc;
 
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.job.JobRecord;
 import dev.synod.node.core.SharedLimit;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
@@ -23,6 +25,7 @@ final class CallPlaces {
     private final Limit reads = new Limit("reads", CallLimits.CALLS_OF_KIND_MAX);
     private final Limit writes = new Limit("writes", CallLimits.CALLS_OF_KIND_MAX);
     private final Limit watches = new Limit("watches", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit jobWatches = new Limit("watches of jobs", CallLimits.CALLS_OF_KIND_MAX);
     private final Limit ofHttp = new Limit("calls of the HTTP API", CallLimits.HTTP_CALLS_MAX);
 
     CallPlaces(CallLimits limits) {
@@ -42,6 +45,31 @@ final class CallPlaces {
             case ACQUIRE, CAMPAIGN -> takeOrdinary(call, List.of(others));
             case PUBLIC -> throw new IllegalArgumentException("public calls have their own limits");
         };
+        return refusal(call, full);
+    }
+
+    /**
+     * Moves the watch of a job to a limit of its own. A job can do without its watch, so these must not keep
+     * out the watches of groups and caches. Returns the error if the call is refused.
+     */
+    @Nullable
+    StatusRuntimeException requested(OpenCall<?, ?> call, Object request) {
+        if (!(request instanceof WatchValuesRequest watch)) {
+            return null;
+        }
+        if (!watch.getRange().getKey().startsWith(JobRecord.KEY_PREFIX)
+                && !watch.getRange().getPrefix().startsWith(JobRecord.KEY_PREFIX)) {
+            return null;
+        }
+        call.releasePlaces();
+        return refusal(call, takeOrdinary(call, List.of(jobWatches, others)));
+    }
+
+    long watchesOfJobs() {
+        return jobWatches.places.used();
+    }
+
+    private static @Nullable StatusRuntimeException refusal(OpenCall<?, ?> call, @Nullable Limit full) {
         if (full == null) {
             return null;
         }

@@ -210,7 +210,8 @@ public final class CommonApi {
 
     /** Whether a member with this number of agents may have used half of a limit for agents or calls. */
     public boolean isCrowded(int agents) {
-        return 2 * agents > limits.agentsMax() || 2 * openCalls() > CallLimits.CALLS_OF_KIND_MAX;
+        long calls = openCalls() - gate.places().watchesOfJobs(); // jobs can do without these
+        return 2 * agents > limits.agentsMax() || 2 * calls > CallLimits.CALLS_OF_KIND_MAX;
     }
 
     /** See {@link ServedApi#readinessChanged}. */

@@ -518,9 +518,12 @@ final class OpenCall<Q, R> extends SimpleForwardingServerCall<Q, R> implements C
                 progress.endTurn(); // a write keeps it, so that writes arrive no faster than they are stored
             }
             observed = gate.observer().requested(message, keyFilter);
-            StatusRuntimeException denial = denial(message);
-            if (denial != null) {
-                giveUp(denial);
+            StatusRuntimeException refusal = denial(message);
+            if (refusal == null && !over) {
+                refusal = gate.places().requested(OpenCall.this, message);
+            }
+            if (refusal != null) {
+                giveUp(refusal);
                 return;
             }
             if (!holdRequest(message)) {
