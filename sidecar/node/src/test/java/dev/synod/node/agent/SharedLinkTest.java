@@ -17,6 +17,7 @@ import dev.synod.node.Form;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.front.grpc.Shown;
+import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.CallLimits;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
@@ -153,27 +154,27 @@ final class SharedLinkTest {
     }
 
     @Test
-    void largeRequestsAreRefusedWhileTooManyWaitForTheMemberAndAcceptedAfterwards() {
+    void largeRequestsWaitWhileTooManyAreAtTheMemberAndFollowAfterwards() {
         served.coordinator.fallSilent();
         var large = PutValueRequest.newBuilder().setKey("a")
                 .setValue(ByteString.copyFrom(new byte[1_000_000])).build();
         var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);
         List<Received<PutValueResponse>> waiting = new ArrayList<>();
-        Runnable put = () -> {
+        int atOnce = (CallLimits.DEFAULT.turnBytesMax() - ApiSettings.REQUEST_BYTES_MAX)
+                / large.getSerializedSize();
+        while (waiting.size() < 3 * atOnce) {
             waiting.add(new Received<>());
             values.putValue(large, waiting.getLast());
-            awaitCallsAtMember(waiting.size());
-        };
-        int heldBytesMax = 8 << 20;
-        while (waiting.size() < heldBytesMax / large.getSerializedSize()) {
-            put.run();
+            awaitCallsAtMember(Math.min(waiting.size(), atOnce));
         }
+        await().until(() -> served.loop().submit(served.sidecar.common()::openCalls).get() == waiting.size());
+        awaitCallsAtMember(atOnce);
 
-        assertThat(Shown.of(() -> served.values().putValue(large)).reason()).isEqualTo("OVERLOADED");
+        served.coordinator.speakAgain();
+        waiting.subList(0, atOnce).forEach(Received::cancel);
 
-        waiting.removeFirst().cancel();
-        awaitCallsAtMember(waiting.size());
-        put.run();
+        assertThat(waiting.subList(atOnce, waiting.size()))
+                .allSatisfy(put -> assertThat(put.next().getRevision()).isPositive());
     }
 
     @Test
