@@ -220,11 +220,13 @@ final class Revocations {
     private void enforce(Review review, List<Holding> found) {
         long now = System.nanoTime();
         Map<Holding, Long> due = new HashMap<>();
-        found.forEach(it -> due.put(it, review.due.getOrDefault(it, now)));
-        review.due = due;
         Attachment attachment = attachments.find(review.session);
         // At another member, the session may have the right, and gets no notice from this one.
-        if (!review.isDeleting && (attachment != null || review.hasReturned)) {
+        boolean isHere = attachment != null || review.hasReturned;
+        found.stream().filter(it -> isHere || review.due.containsKey(it))
+                .forEach(it -> due.put(it, review.due.getOrDefault(it, now)));
+        review.due = due;
+        if (!review.isDeleting && isHere) {
             review.hasReturned = false;
             delete(review, found.stream().filter(Revocations::isDeletedHere)
                     .filter(it -> now - due.getOrDefault(it, now) >= review.ttlNanos).toList());
