@@ -8,6 +8,7 @@ import dev.synod.operator.api.Key;
 import dev.synod.operator.api.Selection;
 import dev.synod.operator.model.BindingObjects;
 import dev.synod.operator.model.CertificateSecrets;
+import dev.synod.operator.model.SidecarContainer;
 import dev.synod.operator.tls.Credentials;
 import dev.synod.spec.inject.AgentPod;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -97,9 +98,11 @@ public final class BindingKeeper {
                 && !(onlyUnknown && pod.getMetadata().getAnnotations().containsKey(BOUND_TO)));
     }
 
+    /** The proxy of a service mesh starts before the agent, and without its settings. */
     private static boolean hasStarted(@Nullable PodStatus status) {
         return status != null && ("Running".equals(status.getPhase()) || status.getInitContainerStatuses()
-                .stream().anyMatch(container -> Boolean.TRUE.equals(container.getStarted())));
+                .stream().filter(container -> SidecarContainer.NAME.equals(container.getName()))
+                .anyMatch(agent -> Boolean.TRUE.equals(agent.getStarted()) || agent.getRestartCount() > 0));
     }
 
     /** Whether a pod with an agent of this binding has not ended yet. A terminating pod may still work. */

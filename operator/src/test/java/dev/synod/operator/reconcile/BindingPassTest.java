@@ -164,6 +164,20 @@ final class BindingPassTest {
         assertThat(listOfMembers()).isEqualTo("billing billing bills\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"istio-proxy, true, 0, Ready", "synod, false, 0, Ready", "synod, true, 0, NamespaceChanged",
+        "synod, false, 1, NamespaceChanged"})
+    void aBindingWaitsForAPendingPodOnlyIfItsAgentHasRun(String name, boolean isStarted, int restarts,
+            String reason) {
+        api.has("/api/v1/namespaces/billing/pods/app", new PodBuilder().withNewMetadata().withName("app")
+                .withNamespace("billing").addToLabels("synod.dev/agent-of", "locks").endMetadata()
+                .withNewStatus().withPhase("Pending").addNewInitContainerStatus().withName(name)
+                .withStarted(isStarted).withRestartCount(restarts).endInitContainerStatus().endStatus()
+                .build());
+
+        assertThat(reasonAfterPass(withRuleFor("x"))).isEqualTo(reason);
+    }
+
     @Test
     void anyOtherTeamKeepsItsVariablesAndIsReadyWithACondition() {
         assertThat(reasonAfterPass(kept("{namespace: billing}"))).isEqualTo("Ready");
