@@ -90,9 +90,8 @@ public final class Shard implements Location {
     }
 
     /**
-     * Calls {@code listener} once, on a separate thread, if the shard is lost, if its task fails, or with
-     * {@link Loss.Kind#MOVED} if it moves. A loss during a move only interrupts the task again. Once
-     * {@link Group#locate} has returned this shard, any end of its task also calls the listener.
+     * Calls {@code listener} once, on a separate thread, if the shard is lost, if its task ends, or with
+     * {@link Loss.Kind#MOVED} if it moves. A loss during a move only interrupts the task again.
      */
     public Shard onLost(Consumer<Loss> listener) {
         Objects.requireNonNull(listener, "the listener is null");
@@ -184,8 +183,9 @@ public final class Shard implements Location {
                 return;
             }
         }
-        hold.end(isHeld() ? JobOutcome.JOB_OUTCOME_SUCCEEDED : JobOutcome.JOB_OUTCOME_LOST);
+        JobOutcome outcome = isHeld() ? JobOutcome.JOB_OUTCOME_SUCCEEDED : JobOutcome.JOB_OUTCOME_LOST;
         hold.giveNotice(ENDED); // a request or a thread may outlast the task
+        hold.end(outcome);
     }
 
     private void fail(Throwable thrown) {
