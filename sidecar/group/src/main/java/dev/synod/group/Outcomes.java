@@ -152,11 +152,18 @@ final class Outcomes {
             shard.error = replica.error.isEmpty() ? shard.error : replica.error;
             shard.waitFor(nowMillis, Backoffs.afterEnds(++shard.ends));
             if (Backoffs.isSlow(ranSeconds) && shard.keepsFailing()
-                    && !shard.isInQuestionFor(replica.version)) {
+                    && !shard.isInQuestionFor(replica.version) && !failsFastBeside(shard, replica)) {
                 shard.goodVersion = null; // it has only seemed to work
             }
         }
         round.setHost(shard, null);
+    }
+
+    /** Whether the shard has failed at once in another version, which a slow failure here does not excuse. */
+    private boolean failsFastBeside(ShardRow shard, ReplicaRow replica) {
+        return plan.replicas.stream()
+                .anyMatch(row -> row.version != replica.version && row.failed.get(shard.number)
+                        && row.isInDoubt() && row.proofMillis < 2 * Timing.millis(Timing.PROOF_NANOS));
     }
 
     private void running(ShardRow shard, ReplicaRow owner, boolean hasFailed) {

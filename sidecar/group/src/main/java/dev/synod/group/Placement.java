@@ -127,7 +127,8 @@ final class Placement {
     private void placeHomeless() {
         // If the replicas cannot take all shards, none should wait while it could run another one.
         Iterator<ShardRow> homeless = shards.stream().filter(shard -> shard.home == null)
-                .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> shard.isPaused || shard.isWaiting)
+                .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> shard.isPaused)
+                        .thenComparing(shard -> shard.isWaiting)
                         .thenComparing(shard -> shard.holder != null))
                 .iterator();
         List<ShardRow> chosen = new ArrayList<>();

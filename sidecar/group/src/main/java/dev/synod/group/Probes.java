@@ -125,12 +125,18 @@ final class Probes {
                 && (shard.hasTrouble() || shard.home != null && shard.home.version != pod.version);
         var probed = new BitSet();
         shards.stream().filter(shard -> pod.share.get(shard.number) || pod.failed.get(shard.number)
-                || shard.isInQuestionFor(pod.version) || isLast && isUntried.test(shard))
+                || mustProve(pod, shard, old) || isLast && isUntried.test(shard))
                 .filter(shard -> !isExcused(shard, pod, pod.replaces > 0 || !old.isEmpty()))
                 .sorted(Comparator.<ShardRow, Boolean>comparing(shard -> !shard.goesTo(pod))
                         .thenComparing(shard -> !pod.share.get(shard.number)))
                 .limit(pod.capacity()).forEach(shard -> probed.set(shard.number));
         return probed;
+    }
+
+    /** A further pod of the stable version need not run a shard that only a canary has repaired. */
+    private static boolean mustProve(ReplicaRow pod, ShardRow shard, List<ReplicaRow> old) {
+        return shard.isInQuestionFor(pod.version) && (pod.replaces > 0
+                || old.stream().noneMatch(row -> row.replaces > 0 && !shard.isInQuestionFor(row.version)));
     }
 
     private List<ShardRow> shareOfOld(ReplicaRow pod, List<ReplicaRow> old, List<ShardRow> untried) {

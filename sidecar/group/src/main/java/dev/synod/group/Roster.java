@@ -37,6 +37,9 @@ final class Roster {
         }
         plan.replicas.removeIf(row -> row.goneMillis != 0 && row.reservedMillis == 0
                 && nowMillis - row.goneMillis > MEMORY_MILLIS);
+        if (plan.replicas.stream().mapToInt(row -> row.version).distinct().count() <= 1) {
+            plan.shards.forEach(shard -> shard.goodVersion = null); // the rollout is over
+        }
     }
 
     void follow() {

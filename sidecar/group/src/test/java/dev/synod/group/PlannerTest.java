@@ -221,6 +221,23 @@ final class PlannerTest {
     }
 
     @Test
+    void aPausedShardLeavesItsRoomToOneThatHasFailed() {
+        IntStream.range(0, 3)
+                .forEach(number -> fleet.join("p" + number,
+                        new GroupSettings(3, 1, Bytes.EMPTY, new BitSet())));
+        fleet.pass(100);
+        Pod owner = fleet.pods().stream().filter(pod -> pod.blocks.containsKey(1)).findFirst().orElseThrow();
+        fleet.control(Action.PAUSE, 0);
+        fleet.pass(5);
+
+        owner.end(1, new BlockEnd.Failed("broken"));
+        fleet.pass(0.5);
+        owner.claim.leave();
+
+        fleet.awaitRunning(2);
+    }
+
+    @Test
     void aBlockThatEndsAtAReplicaWithoutViewsStartsAgain() {
         Pod blind = fleet.settled(2, 4).getFirst();
         blind.loseWatch();

@@ -54,6 +54,13 @@ final class StoppedRolloutTest {
                                 .ifPresent(KubePod::kill)));
     }
 
+    private boolean passesProbe(Pod pod) {
+        for (int probes = 0; probes < 300 && !pod.probe().isEmpty(); probes++) {
+            fleet.pass(2);
+        }
+        return pod.probe().isEmpty();
+    }
+
     /** Replaces pods as a Deployment does, and returns whether all new ones have passed the probe. */
     private boolean rollOut(String version, int... brokenShards) {
         fleet.version = version;
@@ -61,10 +68,7 @@ final class StoppedRolloutTest {
         for (int number = 0; number < 3; number++) {
             Pod pod = fleet.join(version + "-" + number, SHARDS);
             IntStream.of(brokenShards).forEach(pod.failing::set);
-            for (int probes = 0; probes < 300 && !pod.probe().isEmpty(); probes++) {
-                fleet.pass(2);
-            }
-            if (!pod.probe().isEmpty()) {
+            if (!passesProbe(pod)) {
                 pod.claim.leave();
                 fleet.pass(2);
                 return false;
@@ -108,5 +112,58 @@ final class StoppedRolloutTest {
         fleet.pass(300);
 
         assertThat(rollOut("v2")).isTrue();
+    }
+
+    @Test
+    void aFinishedRolloutDoesNotStopALaterOneAtAShardThatFailsEverywhere() {
+        stopRolloutAt(0);
+        assertThat(rollOut("v2")).isTrue();
+        fleet.pass(5_400);
+        fleet.failing.set(0);
+        fleet.pods().forEach(pod -> pod.end(0, new BlockEnd.Failed("broken")));
+        fleet.pass(300);
+
+        assertThat(rollOut("v3")).isTrue();
+    }
+
+    @Test
+    void theShardMeetsTimeoutsInTheOldVersion() {
+        int[] seconds = {0};
+        var story =
+                new Story(Combination.parse("ROLLOUT VERSION_FAILS_ONE 2 6 DEFAULT WORK MIN_READY_SECONDS"),
+                        now -> {
+                            if (now.workload.version == 1 && ++seconds[0] >= 600 && seconds[0] < 620) {
+                                now.workload.members().stream()
+                                        .filter(pod -> pod.version == 0
+                                                && pod.shards().contains(now.badShard))
+                                        .filter(pod -> pod.age(now.badShard) >= 6).toList()
+                                        .forEach(pod -> pod.fail(now.badShard));
+                            }
+                        });
+
+        story.play();
+
+        assertThat(story.workload.size(0)).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aStablePodPassesBesideACanaryThatHasRepairedAShard(int shard) {
+        fleet.version = "old";
+        fleet.settled(3, SHARDS).forEach(pod -> pod.failing.set(shard));
+        fleet.pods().forEach(pod -> pod.end(shard, new BlockEnd.Failed("broken")));
+        fleet.pass(300);
+        fleet.version = "v1";
+        fleet.isReady = false;
+        Pod canary = fleet.join("v1-0", SHARDS);
+        assertThat(passesProbe(canary)).isTrue();
+        canary.standing.observe(false, true);
+        fleet.pass(1_800);
+
+        fleet.version = "old";
+        Pod stable = fleet.join("old-9", SHARDS);
+        stable.failing.set(shard);
+
+        assertThat(passesProbe(stable)).isTrue();
     }
 }
