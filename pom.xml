@@ -77,9 +77,10 @@
         <!-- The Prometheus client that this version of Micrometer is built for. -->
         <version.prometheus>1.10.0</version.prometheus>
         <!-- RPC on HTTP/2 and Netty: client and server of every API, transport between members. -->
-        <version.grpc>1.86.0</version.grpc>
+        <!-- Version 1.86 needs Netty 4.2, so the client would fail with the Netty of Spring Boot 3.5. -->
+        <version.grpc>1.85.1</version.grpc>
         <!-- Its code generator: the newest one published; code of an older generator runs on a newer library. -->
-        <version.grpc.generator>1.86.0</version.grpc.generator>
+        <version.grpc.generator>1.85.1</version.grpc.generator>
         <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
         <version.protobuf>4.37.1</version.protobuf>
         <!-- Its code generator. Generated code refuses an older library, and the BOMs of applications choose the library:
