@@ -14,10 +14,12 @@ import java.util.function.Function;
 public record KeySelection(List<KeyRange> parts) {
     /** The beginning of the keys of reports about stuck work, within a namespace. */
     public static final String STUCK_WORK = "_synod-stuck/";
+    /** The same for the records of jobs. */
+    public static final String JOBS = JobSteps.RECORDS;
 
     private static final String NAMES_RECORDS = "_synod-";
     /** In the order of their bytes. */
-    private static final List<String> RECORDS = List.of(GroupNames.PREFIX, JobSteps.RECORDS, STUCK_WORK);
+    private static final List<String> RECORDS = List.of(GroupNames.PREFIX, JOBS, STUCK_WORK);
 
     /** Selects the keys of a range whose bounds include the namespace. */
     public static KeySelection of(KeyRange range) {

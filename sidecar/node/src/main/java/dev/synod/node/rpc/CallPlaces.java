@@ -1,8 +1,8 @@
 package dev.synod.node.rpc;
 
 import dev.synod.coordination.v1.WatchValuesRequest;
-import dev.synod.job.JobRecord;
 import dev.synod.node.core.SharedLimit;
+import dev.synod.state.KeySelection;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +57,8 @@ final class CallPlaces {
         if (!(request instanceof WatchValuesRequest watch)) {
             return null;
         }
-        if (!watch.getRange().getKey().startsWith(JobRecord.KEY_PREFIX)
-                && !watch.getRange().getPrefix().startsWith(JobRecord.KEY_PREFIX)) {
+        if (!watch.getRange().getKey().startsWith(KeySelection.JOBS)
+                && !watch.getRange().getPrefix().startsWith(KeySelection.JOBS)) {
             return null;
         }
         call.releasePlaces();
