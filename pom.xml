@@ -152,8 +152,8 @@
         <!-- Build plugins. -->
         <!-- Refuses two versions of one library, and an unsuitable Maven. -->
         <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
-        <!-- Protos to Java. -->
-        <version.plugin.protobuf>5.1.14</version.plugin.protobuf>
+        <!-- Protos to Java. Version 5.1 does not start in the Maven of Debian 13. -->
+        <version.plugin.protobuf>3.10.3</version.plugin.protobuf>
         <!-- Standard life cycle, pinned so that every machine runs the same build. -->
         <version.plugin.clean>3.5.0</version.plugin.clean>
         <version.plugin.resources>3.5.0</version.plugin.resources>
@@ -560,15 +560,15 @@
                     <artifactId>protobuf-maven-plugin</artifactId>
                     <version>${version.plugin.protobuf}</version>
                     <configuration>
-                        <protoc>${version.protobuf.generator}</protoc>
-                        <plugins>
-                            <plugin kind="binary-maven">
+                        <protocVersion>${version.protobuf.generator}</protocVersion>
+                        <binaryMavenPlugins>
+                            <binaryMavenPlugin>
                                 <groupId>io.grpc</groupId>
                                 <artifactId>protoc-gen-grpc-java</artifactId>
                                 <version>${version.grpc.generator}</version>
                                 <options>@generated=omit</options>
-                            </plugin>
-                        </plugins>
+                            </binaryMavenPlugin>
+                        </binaryMavenPlugins>
                     </configuration>
                 </plugin>
                 <plugin>
