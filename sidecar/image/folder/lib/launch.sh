@@ -6,6 +6,7 @@
 #
 # Environment: SYNOD_JAVA_OPTIONS   more options for java, separated by spaces; later options override earlier ones
 #              SYNOD_STATE_SIZE     size of the replicated state, such as 64MiB; it determines the heap of the sidecar
+#              SYNOD_MAX_AGENTS     most agents of a member; above 2048, it raises the heap too
 #              SYNOD_AOT_CACHE      an AOT cache in place of lib/<program>.aot, or "none" for no cache and no warning
 
 set +f # if sh is bash, it inherits noglob from an exported SHELLOPTS
@@ -30,10 +31,19 @@ elif [ ! -f "$cache" ]; then
     cache=
 fi
 
-# The heap for a state of another size than the default, with the formula in dev.synod.spec.SidecarMemory. The program
-# itself reports an invalid size.
+# The heap for a larger state or more agents than the default, with the formula in dev.synod.spec.SidecarMemory. The
+# program itself reports invalid values.
 heap=
 size=${SYNOD_STATE_SIZE:-}
+agent_kib=24
+more_agents=0
+case ${SYNOD_MAX_AGENTS:-} in
+    '' | 0* | *[!0-9]* | ??????*) ;;
+    *)
+        more_agents=$((SYNOD_MAX_AGENTS > 2048 ? SYNOD_MAX_AGENTS - 2048 : 0))
+        size=${size:-16MiB}
+        ;;
+esac
 number=${size%[KMG]iB}
 case $program:$number in
     sidecar: | sidecar:0* | sidecar:*[!0-9]* | sidecar:??????????*) ;;
@@ -44,7 +54,7 @@ case $program:$number in
             *KiB) size=$number ;;
             *) size=$((number / 1024)) ;;
         esac
-        heap=$((76 * 1024 + size * 13 / 4))
+        heap=$((76 * 1024 + size * 13 / 4 + more_agents * agent_kib))
         case "${SYNOD_OPTIMIZING_COMPILER:-} $*" in
             *--optimizing-compiler=false*) ;;
             true\ * | *--optimizing-compiler*) heap=$((heap + heap / 4)) ;;

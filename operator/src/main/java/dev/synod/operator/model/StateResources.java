@@ -36,8 +36,9 @@ final class StateResources {
             return List.of();
         }
         long state = desired.provisionedBytes();
-        long bytes = SidecarMemory.heapBytes(state) + forZooKeeper(desired)
-                + (desired.spec().tuning().optimizes() ? SidecarMemory.optimizingHeapBytes(state) : 0);
+        long bytes = forZooKeeper(desired)
+                + SidecarMemory.heapBytes(state, SidecarMemory.AGENTS_DEFAULT,
+                        desired.spec().tuning().optimizes());
         return List.of(SidecarContainer.variable("_JAVA_OPTIONS", "-Xmx" + Mebibytes.of(bytes) + "m"));
     }
 

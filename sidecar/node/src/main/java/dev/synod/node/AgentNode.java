@@ -18,6 +18,7 @@ import dev.synod.node.probe.Milestone;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.probe.Probes;
 import dev.synod.node.registry.FrontEndRegistry;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
@@ -77,7 +78,7 @@ public final class AgentNode implements Running {
     public static AgentNode start(Settings settings, Halt halt) throws StartException {
         FrontEndRegistry.check(settings);
         NodeRuntime runtime = NodeRuntime.of(settings, halt);
-        Ports ports = new Ports(settings, runtime.loops());
+        Ports ports = new Ports(settings, CallLimits.DEFAULT, runtime.loops());
         try {
             return start(settings, runtime, ports);
         } catch (StartException | RuntimeException e) {

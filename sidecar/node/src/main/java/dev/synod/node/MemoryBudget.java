@@ -6,6 +6,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.front.HeapPart;
 import dev.synod.node.registry.FrontEndRegistry;
 import dev.synod.node.rpc.CallLimits;
+import dev.synod.node.rpc.OpenFiles;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.spec.SidecarMemory;
@@ -35,9 +36,11 @@ public final class MemoryBudget {
     private static final long OPTIONAL_BYTES = 8 * MIB;
 
     private final long stateBytes;
+    private final int agents;
     private final List<HeapPart> parts;
 
-    private MemoryBudget(long stateBytes, List<HeapPart> parts) {
+    private MemoryBudget(long stateBytes, int agents, List<HeapPart> parts) {
+        this.agents = agents;
         this.stateBytes = stateBytes;
         this.parts = parts;
     }
@@ -45,6 +48,7 @@ public final class MemoryBudget {
     /** The budget of a member with these settings. */
     public static MemoryBudget of(Settings settings) {
         long stateBytes = settings.count(Setting.STATE_SIZE);
+        int agents = settings.count(Setting.MAX_AGENTS);
         long state = Limits.memoryMax(stateBytes);
         MemberOptions member = memberOptions(settings);
         List<HeapPart> parts = new ArrayList<>(List.of(
@@ -64,13 +68,14 @@ public final class MemoryBudget {
                         "further holds end with `OVERLOADED`; watches borrow what is free"),
                 new HeapPart("frames for two slow peers", 2L * settings.count(Setting.PEER_QUEUE_BYTES),
                         "`--peer-queue-bytes` each"),
-                new HeapPart("connections", 6 * MIB, "the limit on their number")));
+                new HeapPart("connections", 6 * MIB + SidecarMemory.agentsHeapBytes(agents),
+                        "the limits on their number, such as `--max-agents`")));
         FrontEndRegistry.ALL.forEach(front -> parts.addAll(front.memory(settings, member)));
         if (settings.flag(Setting.OPTIMIZING_COMPILER)) {
-            parts.add(new HeapPart("larger object headers", SidecarMemory.optimizingHeapBytes(stateBytes),
-                    "measured"));
+            parts.add(new HeapPart("larger object headers",
+                    SidecarMemory.optimizingHeapBytes(stateBytes, agents), "measured"));
         }
-        return new MemoryBudget(stateBytes, List.copyOf(parts));
+        return new MemoryBudget(stateBytes, agents, List.copyOf(parts));
     }
 
     /** All parts. */
@@ -88,10 +93,18 @@ public final class MemoryBudget {
         return settings.memberOptions(1 + (int) taken(settings).filter(bytes -> bytes > 0).count());
     }
 
-    /** The limits for the clients of the native API at a member. */
+    /** The limits for the clients of the native API at a member. Warns if it lacks files for its agents. */
     static CallLimits callLimits(Settings settings) {
-        return CallLimits.without(taken(settings).sum(),
+        int agents = settings.count(Setting.MAX_AGENTS);
+        CallLimits limits = CallLimits.of(agents, taken(settings).sum(),
                 Math.toIntExact(memberOptions(settings).waitingBytesMax()));
+        if (limits.agentsMax() < agents) {
+            LOG.warn("""
+                    --max-agents is {}, but the limit of open files allows only {} agents: raise the hard \
+                    limit (ulimit -Hn, on Kubernetes LimitNOFILE of the container runtime) to {}""",
+                    agents, limits.agentsMax(), OpenFiles.neededFor(agents));
+        }
+        return limits;
     }
 
     private static IntStream taken(Settings settings) {
@@ -128,11 +141,11 @@ public final class MemoryBudget {
     private StartException tooSmall(long heapBytes) {
         long wanted = Math.max(bytes(), SidecarMemory.heapBytes(stateBytes)) / MIB;
         return new StartException(ExitCode.USAGE, """
-                the heap has %s MiB, but a member with a state of %s MiB may need %s MiB: start it with \
-                -Xmx%sm (SYNOD_JAVA_OPTIONS, in a container _JAVA_OPTIONS), or lower %s, %s or %s; see the \
-                table in docs/operate/budgets.md"""
-                .formatted(heapBytes / MIB, stateBytes / MIB, bytes() / MIB, wanted,
-                        Setting.STATE_SIZE.flag(), Setting.SNAPSHOT_BYTES.flag(),
+                the heap has %s MiB, but a member with a state of %s MiB and %s agents may need %s MiB: \
+                start it with -Xmx%sm (SYNOD_JAVA_OPTIONS, in a container _JAVA_OPTIONS), or lower %s, %s, \
+                %s or %s; see the table in docs/operate/budgets.md"""
+                .formatted(heapBytes / MIB, stateBytes / MIB, agents, bytes() / MIB, wanted,
+                        Setting.STATE_SIZE.flag(), Setting.MAX_AGENTS.flag(), Setting.SNAPSHOT_BYTES.flag(),
                         Setting.PEER_QUEUE_BYTES.flag()));
     }
 }

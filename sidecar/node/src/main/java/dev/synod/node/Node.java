@@ -130,7 +130,7 @@ public final class Node implements Running {
                 MemoryBudget.memberOptions(settings),
                 VolumeLimits.withSegments(settings.count(Setting.SEGMENT_BYTES)), loop, links,
                 runtime.halt(), meters);
-        Ports ports = new Ports(settings, runtime.loops());
+        Ports ports = new Ports(settings, forApplications.limits(), runtime.loops());
         try {
             AtomicBoolean draining = new AtomicBoolean();
             BooleanSupplier ready = () -> host.loop().ready() && !draining.get();

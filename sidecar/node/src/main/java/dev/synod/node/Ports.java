@@ -123,12 +123,12 @@ public final class Ports implements AutoCloseable {
     private @Nullable Path socket;
     private volatile boolean areOpen;
 
-    Ports(Settings settings, EventLoopGroup loops) {
+    Ports(Settings settings, CallLimits limits, EventLoopGroup loops) {
         this.settings = settings;
         this.loops = loops;
-        int busy = CallLimits.DEFAULT.connectionsMax();
+        int busy = limits.connectionsMax();
         this.applications = new Connections("applications", withIdle(SharedLimit.withReserve(busy)));
-        this.peers = new Connections("members and agents", withIdle(CallLimits.DEFAULT.peersMax()),
+        this.peers = new Connections("members and agents", withIdle(limits.peersMax()),
                 Shortcut::prepare);
         this.administrators =
                 new Connections("administrators", OpenFiles.connections(ADMINISTRATORS_MAX, IDLE_PART));

@@ -39,7 +39,8 @@ final class ConnectionsTest {
     private final ServedCoordinator served =
             new ServedCoordinator(new ApiSettings("c", "m", Access.toAll(null),
                     Duration.ofSeconds(5),
-                    new CallLimits(BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20, 8 << 20,
+                    new CallLimits(BUSY, 2 * BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20,
+                            8 << 20,
                             12 << 20, Duration.ofSeconds(5))));
     private Server server;
 

@@ -3,8 +3,10 @@ package dev.synod.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.synod.member.MemberOptions;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.HeapPart;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.repository.Repository;
@@ -98,6 +100,43 @@ final class MemoryBudgetTest {
         assertThat(MemoryBudget.of(settings).bytes()).isEqualTo(heapMib * MIB);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 100, false", "'', 6000, false", "64MiB, 6000, false", "64MiB, 32768, true"})
+    void theLauncherAndTheBudgetAddTheSameHeapForAgents(String size, int agents, boolean optimizes,
+            @TempDir Path folder) throws Exception {
+        Settings settings = Settings.defaults().with(Setting.STATE_SIZE, size.isEmpty() ? "16MiB" : size)
+                .with(Setting.MAX_AGENTS, Integer.toString(agents))
+                .with(Setting.OPTIMIZING_COMPILER, Boolean.toString(optimizes));
+        long heap = SidecarMemory.heapBytes(settings.count(Setting.STATE_SIZE), agents, optimizes);
+        assertThat(MemoryBudget.of(settings).bytes()).isEqualTo(heap);
+        assertThat(launched(Map.of("SYNOD_STATE_SIZE", size, "SYNOD_MAX_AGENTS", Integer.toString(agents)),
+                folder, "--optimizing-compiler=" + optimizes)).contains(" -Xmx" + heap / 1_024 + "k ");
+    }
+
+    @Test
+    void moreAgentsNeedALargerHeap() throws Exception {
+        Settings settings = Settings.defaults().with(Setting.MAX_AGENTS, "6000");
+        assertThatThrownBy(() -> MemoryBudget.fit(settings, 128 * MIB))
+                .hasMessageContainingAll("6000 agents", "--max-agents");
+    }
+
+    @Test
+    void theLimitsOfCallsAndTheQueuesGrowWithTheAgents() throws Exception {
+        assertThat(MemoryBudget.callLimits(Settings.defaults())).isEqualTo(CallLimits.DEFAULT);
+        assertThat(MemoryBudget.memberOptions(Settings.defaults()).waitingMax())
+                .isEqualTo(MemberOptions.DEFAULT.waitingMax());
+
+        Settings settings = Settings.defaults().with(Setting.MAX_AGENTS, "6000");
+        CallLimits limits = MemoryBudget.callLimits(settings);
+        int agents = limits.agentsMax(); // this machine may lack the files for all
+        assertThat(limits.peersMax()).isGreaterThanOrEqualTo(agents + agents / 2);
+        assertThat(limits.callsOfKindMax()).isGreaterThanOrEqualTo(2 * agents);
+        assertThat(limits.callsMax()).isGreaterThan(4 * agents);
+        MemberOptions member = MemoryBudget.memberOptions(settings);
+        assertThat(member.waitingMax()).isGreaterThan(limits.callsOfKindMax());
+        assertThat(member.paxos().readsMax()).isGreaterThanOrEqualTo(limits.callsOfKindMax());
+    }
+
     @Test
     void theOptimizingCompilerNeedsTheHeapOfItsOptions() throws Exception {
         Settings settings = Settings.defaults().with(Setting.OPTIMIZING_COMPILER, "true");
@@ -112,8 +151,13 @@ final class MemoryBudgetTest {
         assertThat(launched(size, folder)).doesNotContain("-Xmx");
     }
 
-    /** The arguments that the launcher gives to java. */
     private static String launched(String stateSize, Path folder, String... flags) throws Exception {
+        return launched(Map.of("SYNOD_STATE_SIZE", stateSize), folder, flags);
+    }
+
+    /** The arguments that the launcher gives to java. */
+    private static String launched(Map<String, String> variables, Path folder, String... flags)
+            throws Exception {
         Path java = folder.resolve("runtime/bin/java");
         Files.createDirectories(java.getParent());
         Files.writeString(java, "#!/bin/sh\necho \"$@\"\n");
@@ -126,7 +170,8 @@ final class MemoryBudgetTest {
         Files.createFile(folder.resolve("lib/synod-node-1.jar"));
         ProcessBuilder launcher = new ProcessBuilder("/bin/sh", folder.resolve("bin/synod").toString());
         launcher.command().addAll(List.of(flags));
-        launcher.environment().putAll(Map.of("SYNOD_STATE_SIZE", stateSize, "SYNOD_AOT_CACHE", "none"));
+        launcher.environment().putAll(variables);
+        launcher.environment().put("SYNOD_AOT_CACHE", "none");
         Process process = launcher.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isZero();

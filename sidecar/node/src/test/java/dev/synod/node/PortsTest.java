@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.ServiceRegistry;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.socket.Sockets;
@@ -48,6 +49,7 @@ final class PortsTest {
     private int listen(int port, int conflicts) throws StartException {
         conflictsLeft = conflicts;
         var ports = new Ports(Settings.defaults().with(Setting.LISTEN_HTTP, "localhost:" + port),
+                CallLimits.DEFAULT,
                 runtime.loops());
         ports.listen(new ServiceRegistry.TcpPort(Setting.LISTEN_HTTP, address -> {
             if (address.getAddress().equals(NetUtil.LOCALHOST4) && conflictsLeft-- > 0) {

@@ -1,9 +1,9 @@
 package dev.synod.spec;
 
 /**
- * How much memory a member needs for a state of some size. Whoever starts members sets limits by it: the
- * operator those of containers, the local mode those of processes. {@code lib/launch.sh} of the image has the
- * same formula for the heap, and a test holds the two together.
+ * How much memory a member needs for the size of its state and the number of its agents. The operator sets
+ * the limits of containers by it, and the local mode those of processes. {@code lib/launch.sh} of the image
+ * has the same formula for the heap, and a test holds the two together.
  */
 public final class SidecarMemory {
     private static final long MIB = 1 << 20;
@@ -13,6 +13,18 @@ public final class SidecarMemory {
 
     /** The largest size that a state may be given: 1 GiB. */
     public static final long STATE_BYTES_MAX = 1_024 * MIB;
+
+    /** The default limit for the agents of one member. They need no additional memory. */
+    public static final int AGENTS_DEFAULT = 2_048;
+
+    /** The highest limit for the agents of one member. */
+    public static final int AGENTS_MAX = 32_768;
+
+    /** The heap for each agent above the default: its connection, its calls and its session. */
+    private static final long AGENT_HEAP_BYTES = 24 << 10;
+
+    /** The memory outside the heap for each agent above the default, including its socket in the kernel. */
+    private static final long AGENT_OUTSIDE_HEAP_BYTES = 24 << 10;
 
     /** Whatever the size of the state: the JVM's own objects, requests, answers, frames, connections. */
     private static final long FIXED_HEAP_BYTES = 76 * MIB;
@@ -33,6 +45,26 @@ public final class SidecarMemory {
      */
     public static long heapBytes(long stateBytes) {
         return FIXED_HEAP_BYTES + stateBytes * 13 / 4;
+    }
+
+    /**
+     * The heap of a member with a limit for its agents, and with or without the optimizing compiler.
+     *
+     * @param stateBytes the size of the state
+     */
+    public static long heapBytes(long stateBytes, int agents, boolean optimizingCompiler) {
+        return heapBytes(stateBytes) + agentsHeapBytes(agents)
+                + (optimizingCompiler ? optimizingHeapBytes(stateBytes, agents) : 0);
+    }
+
+    /** What the heap needs in addition with this limit for the agents of the member. */
+    public static long agentsHeapBytes(int agents) {
+        return aboveDefault(agents) * AGENT_HEAP_BYTES;
+    }
+
+    /** The number of agents for which a member with this limit gets more memory, and higher limits. */
+    public static int aboveDefault(int agents) {
+        return Math.max(0, agents - AGENTS_DEFAULT);
     }
 
     /**
@@ -64,8 +96,18 @@ public final class SidecarMemory {
      * @param stateBytes the size of the state
      */
     public static long containerBytes(long stateBytes, boolean optimizingCompiler) {
-        return containerBytes(stateBytes)
-                + (optimizingCompiler ? optimizingHeapBytes(stateBytes) + OPTIMIZING_OUTSIDE_HEAP_BYTES : 0);
+        return containerBytes(stateBytes, AGENTS_DEFAULT, optimizingCompiler);
+    }
+
+    /**
+     * The smallest memory limit of a member with a limit for its agents.
+     *
+     * @param stateBytes the size of the state
+     */
+    public static long containerBytes(long stateBytes, int agents, boolean optimizingCompiler) {
+        return heapBytes(stateBytes, agents, optimizingCompiler) + OUTSIDE_HEAP_BYTES
+                + aboveDefault(agents) * AGENT_OUTSIDE_HEAP_BYTES
+                + (optimizingCompiler ? OPTIMIZING_OUTSIDE_HEAP_BYTES : 0);
     }
 
     /**
@@ -73,8 +115,8 @@ public final class SidecarMemory {
      *
      * @param stateBytes the size of the state
      */
-    public static long optimizingHeapBytes(long stateBytes) {
-        return heapBytes(stateBytes) / 4;
+    public static long optimizingHeapBytes(long stateBytes, int agents) {
+        return (heapBytes(stateBytes) + agentsHeapBytes(agents)) / 4;
     }
 
     /**

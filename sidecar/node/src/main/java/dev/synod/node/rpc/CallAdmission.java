@@ -49,7 +49,7 @@ final class CallAdmission {
     private final Turns turns;
     /** The memory for requests that wait for their first answer. */
     private final SharedLimit held;
-    private final PublicCalls publicCalls = new PublicCalls();
+    private final PublicCalls publicCalls;
     private final RefusedCalls refused = new RefusedCalls();
     /** The kind and check of each method, so that they are not looked up by name for each call. */
     private final IdentityHashMap<MethodDescriptor<?, ?>, Entry> methods = new IdentityHashMap<>();
@@ -80,6 +80,7 @@ final class CallAdmission {
             var _ = Uncaught.after(eventLoop, limits.unreadMax().toNanos() / RequestTurns.CHECKS_MAX, check);
         });
         this.requests = new PartialRequests(large, limits.requestBytesMax(), limits.unreadMax(), eventLoop);
+        this.publicCalls = new PublicCalls(limits.agentsMax());
         this.places = new CallPlaces(limits);
         // Unlike execute, a timer lets the loop read its sockets first.
         this.turns = new Turns(System::nanoTime, slice -> {

@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.spec.SidecarMemory;
 import java.time.Duration;
 
 /**
@@ -7,6 +8,7 @@ import java.time.Duration;
  * describe what happens at each limit.
  *
  * @param connectionsMax connections of applications with an open call; more connections may be idle
+ * @param agentsMax connections of agents with an open call, beside those of applications
  * @param sessionsMax sessions attached over one connection
  * @param watchesMax open watches, campaigns or observations of one connection, for each method
  * @param waitsMax open calls of one connection that acquire locks
@@ -21,6 +23,7 @@ import java.time.Duration;
  */
 public record CallLimits(
         int connectionsMax,
+        int agentsMax,
         int sessionsMax,
         int watchesMax,
         int waitsMax,
@@ -38,8 +41,14 @@ public record CallLimits(
     /** The methods for values, locks, elections and groups that count as watches, and {@code Campaign}. */
     private static final int WATCH_METHODS = 5;
 
-    /** The limit for the reads, for the writes, for the watches and for the releases of all connections. */
+    /** The default of {@link #callsOfKindMax()}. */
     public static final int CALLS_OF_KIND_MAX = 4_096;
+
+    /** The calls of one kind that each agent above the default adds to the limit. */
+    private static final int CALLS_OF_KIND_OF_AGENT = 2;
+
+    /** The same for all kinds: two watches, the watch of a job, and a wait for a lock. */
+    private static final int CALLS_OF_AGENT = 4;
 
     /** The limit for the calls of the HTTP API, without releases and streams. */
     public static final int HTTP_CALLS_MAX = 128;
@@ -60,11 +69,18 @@ public record CallLimits(
     public static final int HOLD_BYTES = 2 << 20;
 
     /** The limits of a process whose front ends take none of this memory. */
-    public static final CallLimits DEFAULT = without(0, 8 << 20);
+    public static final CallLimits DEFAULT = of(SidecarMemory.AGENTS_DEFAULT, 0, 8 << 20);
 
-    /** The limits of a process whose front ends take some of {@link #HEAP_BYTES}. */
-    public static CallLimits without(int takenBytes, int heldBytesMax) {
-        return new CallLimits(OpenFiles.connections(1_024, 4), 32, 256, 4_096, 16_384, 1_000, 4 << 20,
+    /**
+     * The limits of a member.
+     *
+     * @param agents the wanted limit for agents; the limit of open files may allow fewer
+     * @param takenBytes the part of {@link #HEAP_BYTES} that its front ends take
+     */
+    public static CallLimits of(int agents, int takenBytes, int heldBytesMax) {
+        int agentsMax = OpenFiles.agents(agents);
+        return new CallLimits(OpenFiles.connections(1_024, 4), agentsMax, 32, 256, 4_096,
+                16_384 + CALLS_OF_AGENT * SidecarMemory.aboveDefault(agentsMax), 1_000, 4 << 20,
                 HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, heldBytesMax, HEAP_BYTES,
                 Duration.ofSeconds(5));
     }
@@ -77,9 +93,14 @@ public record CallLimits(
         return heldBytesMax / 4 * 3;
     }
 
-    /** Maximum number of connections of agents with an open call, beside those of applications. */
-    public int agentsMax() {
-        return 2 * connectionsMax;
+    /** The limit for the reads, for the writes, for the watches and for the releases of all connections. */
+    public int callsOfKindMax() {
+        return callsOfKindMax(agentsMax);
+    }
+
+    /** The same at a member with this limit for agents. */
+    public static int callsOfKindMax(int agents) {
+        return CALLS_OF_KIND_MAX + CALLS_OF_KIND_OF_AGENT * SidecarMemory.aboveDefault(agents);
     }
 
     /**
@@ -87,7 +108,7 @@ public record CallLimits(
      * second connection for tunnels.
      */
     public int peersMax() {
-        return agentsMax() + connectionsMax;
+        return agentsMax + Math.max(connectionsMax, agentsMax / 2);
     }
 
     /**

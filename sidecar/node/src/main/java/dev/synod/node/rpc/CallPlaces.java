@@ -20,17 +20,22 @@ final class CallPlaces {
     }
 
     private final Limit streams;
-    private final Limit releases = new Limit("releases", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit releases;
     private final Limit others;
-    private final Limit reads = new Limit("reads", CallLimits.CALLS_OF_KIND_MAX);
-    private final Limit writes = new Limit("writes", CallLimits.CALLS_OF_KIND_MAX);
-    private final Limit watches = new Limit("watches", CallLimits.CALLS_OF_KIND_MAX);
-    private final Limit jobWatches = new Limit("watches of jobs", CallLimits.CALLS_OF_KIND_MAX);
+    private final Limit reads;
+    private final Limit writes;
+    private final Limit watches;
+    private final Limit jobWatches;
     private final Limit ofHttp = new Limit("calls of the HTTP API", CallLimits.HTTP_CALLS_MAX);
 
     CallPlaces(CallLimits limits) {
         streams = new Limit("streams of sessions and calls", limits.callsMax());
         others = new Limit("calls", limits.callsMax());
+        releases = new Limit("releases", limits.callsOfKindMax());
+        reads = new Limit("reads", limits.callsOfKindMax());
+        writes = new Limit("writes", limits.callsOfKindMax());
+        watches = new Limit("watches", limits.callsOfKindMax());
+        jobWatches = new Limit("watches of jobs", limits.callsOfKindMax());
     }
 
     /** Gives a call its places. Returns the error if it is refused; then it has none. */

@@ -211,7 +211,7 @@ public final class CommonApi {
     /** Whether a member with this number of agents may have used half of a limit for agents or calls. */
     public boolean isCrowded(int agents) {
         long calls = openCalls() - gate.places().watchesOfJobs(); // jobs can do without these
-        return 2 * agents > limits.agentsMax() || 2 * calls > CallLimits.CALLS_OF_KIND_MAX;
+        return 2 * agents > limits.agentsMax() || 2 * calls > limits.callsOfKindMax();
     }
 
     /** See {@link ServedApi#readinessChanged}. */

@@ -20,17 +20,29 @@ final class PublicCalls {
     /** gRPC's implementations of these services keep a request, and repeat it in answers and errors. */
     private static final int REQUEST_BYTES_MAX = 1_024;
 
-    /** One for each agent that a member serves. */
+    /** The limit for applications. Agents get at least as many, and one for each of them. */
     static final int HEALTH_CALLS_MAX = 2_048;
     /** It is low, because unread answers of this service are large and are not counted. */
     static final int REFLECTION_CALLS_MAX = 64;
 
     private final Map<Group, SharedLimit> open = new HashMap<>();
+    private final int agentsMax;
 
     /**
      * Calls with a common limit. So watches cannot shut out checks, and applications cannot shut out agents.
      */
     private record Group(String method, boolean isOfAgents) {}
+
+    PublicCalls(int agentsMax) {
+        this.agentsMax = agentsMax;
+    }
+
+    private int max(Group group) {
+        if (!group.method.startsWith(HealthGrpc.SERVICE_NAME)) {
+            return REFLECTION_CALLS_MAX;
+        }
+        return group.isOfAgents ? Math.max(HEALTH_CALLS_MAX, agentsMax) : HEALTH_CALLS_MAX;
+    }
 
     /**
      * Accepts or refuses the current call, and returns its listener.
@@ -42,8 +54,8 @@ final class PublicCalls {
     <Q> ServerCall.Listener<Q> enter(ServerCall<Q, ?> call, boolean isOfAgent, List<Object> client,
             Supplier<ServerCall.Listener<Q>> start, Consumer<StatusRuntimeException> close, Runnable ended) {
         String method = call.getMethodDescriptor().getFullMethodName();
-        SharedLimit limit = open.computeIfAbsent(new Group(method, isOfAgent), group -> new SharedLimit(
-                method.startsWith(HealthGrpc.SERVICE_NAME) ? HEALTH_CALLS_MAX : REFLECTION_CALLS_MAX));
+        SharedLimit limit =
+                open.computeIfAbsent(new Group(method, isOfAgent), group -> new SharedLimit(max(group)));
         var listener = new Call<Q>(method, limit, client, close, ended);
         if (!listener.place.take(1)) {
             ended.run();

@@ -150,6 +150,9 @@ public enum Setting {
     STATE_SIZE(new Kind.Size(SidecarMemory.STATE_BYTES_MIN, SidecarMemory.STATE_BYTES_MAX), "16MiB", """
             size of the replicated state for which this member has memory; the smallest value of all \
             members applies, and the heap must be large enough, see docs/operate/budgets.md"""),
+    MAX_AGENTS(new Kind.Whole(1, SidecarMemory.AGENTS_MAX), "2048", """
+            most agents that this member serves, including those that it takes over from a failed member; \
+            the heap must be large enough, see docs/operate/budgets.md"""),
     UPGRADE_AFTER(new Kind.SpanOrNever(new Kind.Span(0, 604_800_000)), "10m", """
             how long all members must run a release with newer formats before the cluster uses them; until \
             then the cluster can go back to the previous release"""),

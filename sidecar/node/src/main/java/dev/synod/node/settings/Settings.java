@@ -8,6 +8,7 @@ import dev.synod.node.core.HostPort;
 import dev.synod.node.core.KeyFile;
 import dev.synod.node.core.StartException;
 import dev.synod.node.rpc.ApiSettings;
+import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.Options;
@@ -405,6 +406,8 @@ public final class Settings {
      * @param queues the number of queues that share the memory for waiting requests
      */
     public MemberOptions memberOptions(int queues) {
+        // The queues are longer than the limits of the ports, because a full queue refuses every client.
+        int callsMax = CallLimits.callsOfKindMax(count(Setting.MAX_AGENTS));
         Options timing = new Options(
                 duration(Setting.HEARTBEAT).toNanos(),
                 duration(Setting.ELECTION_TIMEOUT).toNanos(),
@@ -412,12 +415,12 @@ public final class Settings {
                 Options.DEFAULT.windowBytes(),
                 Options.DEFAULT.frameBytesMax(),
                 Options.DEFAULT.chunkBytes(),
-                Options.DEFAULT.readsMax());
+                callsMax);
         MemberOptions usual = MemberOptions.of(timing);
         return new MemberOptions(timing, usual.driftPerMille(), usual.marginNanos(),
                 usual.renewalNanosMax(), count(Setting.SNAPSHOT_ENTRIES), count(Setting.SNAPSHOT_BYTES),
                 count(Setting.KEEP_ENTRIES), usual.keepBytes(), usual.digestEvery(),
-                usual.historyRevisions(), usual.historyNanos(), usual.waitingMax(),
+                usual.historyRevisions(), usual.historyNanos(), callsMax + callsMax / 4,
                 usual.waitingBytesMax() / queues,
                 usual.bookmarkNanos(), usual.silenceNanos(), usual.levelMin(), usual.levelMax(),
                 nanos(Setting.UPGRADE_AFTER), count(Setting.STATE_SIZE));

@@ -61,9 +61,10 @@ class CallLimitsTest {
     private final ServedCoordinator served;
 
     CallLimitsTest(Form form) {
-        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 32,
-                256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 8 << 20, 4 << 20,
-                UNREAD_MAX)));
+        served = new ServedCoordinator(form,
+                ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 2_048, 32,
+                        256, WAITS_MAX, CALLS_MAX, 1_000, 4 << 20, 8 << 20, 4 << 20, 8 << 20, 4 << 20,
+                        UNREAD_MAX)));
     }
 
     @AfterEach

@@ -59,8 +59,9 @@ class HeavyClientsTest {
     private static final int CALLS_MAX = 32;
     private static final int BYTES_MAX = 1 << 20;
     private static final int VALUE_BYTES = 100_000;
-    private static final CallLimits LIMITS = new CallLimits(CONNECTIONS_MAX, 32, 256, 4_096, CALLS_MAX, 1_000,
-            4 << 20, BYTES_MAX, BYTES_MAX / 2, BYTES_MAX, 12 << 20, Duration.ofDays(1));
+    private static final CallLimits LIMITS =
+            new CallLimits(CONNECTIONS_MAX, 2 * CONNECTIONS_MAX, 32, 256, 4_096, CALLS_MAX, 1_000,
+                    4 << 20, BYTES_MAX, BYTES_MAX / 2, BYTES_MAX, 12 << 20, Duration.ofDays(1));
 
     private final Form form;
     private ServedCoordinator served;
@@ -139,7 +140,7 @@ class HeavyClientsTest {
         int queueMax = 8;
         served.close();
         served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(
-                CONNECTIONS_MAX, 32, 256, 4_096, CALLS_MAX, 1_000, 4 << 20, BYTES_MAX,
+                CONNECTIONS_MAX, 2 * CONNECTIONS_MAX, 32, 256, 4_096, CALLS_MAX, 1_000, 4 << 20, BYTES_MAX,
                 queueMax * RequestFrames.FIRST_WINDOW_BYTES, BYTES_MAX, 12 << 20, Duration.ofDays(1))));
         List<Received<PutValueResponse>> writes =
                 Stream.generate(Received<PutValueResponse>::new).limit(queueMax + 1).toList();
