@@ -4,61 +4,116 @@ import dev.synod.bench.cluster.JobReplica;
 import dev.synod.bench.cluster.SynodCluster;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.launcher.SidecarProcess;
+import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 
 /**
- * Measures how late the last of many jobs starts if all are due in the same second. Three replicas wait for
- * each job, one at an agent and two at members.
+ * Measures how late jobs start that are all due in the same second. Three replicas wait for each job, each
+ * behind an agent of its own, and finish each run at once.
  */
-final class DueJobs {
-    private static final int JOBS = 1_000;
-    private static final String SCHEDULE = "@every 20s";
-    private static final Duration PING = Duration.ofSeconds(1);
-    private static final int PINGS_MAX = 120;
+final class DueJobs implements JobReplica.Work {
+    private static final int REPLICAS = 3;
+    /** Some planned times may pass before all jobs exist. */
+    private static final int SPARE_TIMES = 3;
 
-    /** The jobs that have started, by planned time. */
-    private final Map<Long, BitSet> started = new HashMap<>();
-    private final CompletableFuture<Double> lateSeconds = new CompletableFuture<>();
+    private final int jobs;
+    private final int times;
+    /** The seconds from a planned time to the starts, by that time and the job. */
+    private final Map<Long, Map<Long, Double>> started = new HashMap<>();
+    private final List<Collection<Double>> complete = new ArrayList<>();
+    private final CompletableFuture<List<Collection<Double>>> result = new CompletableFuture<>();
 
-    private DueJobs() {}
+    /** The agents of the replicas. */
+    record Agents(List<SidecarProcess> all) implements AutoCloseable {
+        static Agents start(SynodCluster cluster) throws IOException {
+            List<SidecarProcess> all = new ArrayList<>();
+            for (int i = 0; i < REPLICAS; i++) {
+                all.add(cluster.launchAgent());
+            }
+            all.forEach(SidecarProcess::awaitReady);
+            return new Agents(all);
+        }
 
-    /** Returns the seconds from the first planned time that all jobs have, until the last of them starts. */
+        /** Starts one replica behind each agent. */
+        List<JobReplica> replicas(JobReplica.Jobs jobs, JobReplica.Work work) {
+            return IntStream.range(0, all.size())
+                    .mapToObj(i -> new JobReplica(all.get(i).endpoint(), "replica-" + i, jobs, work))
+                    .toList();
+        }
+
+        @Override
+        public void close() {
+            all.forEach(SidecarProcess::close);
+        }
+    }
+
+    private DueJobs(int jobs, int times) {
+        this.jobs = jobs;
+        this.times = times;
+    }
+
+    /** Returns {@link #lastOfThousand} with new agents. */
     static double measure(SynodCluster cluster) throws Exception {
-        var run = new DueJobs();
-        List<JobReplica> replicas = new ArrayList<>();
-        try (SidecarProcess agent = cluster.startAgent()) {
-            for (int i = 0; i <= Math.min(2, cluster.members()); i++) {
-                replicas.add(
-                        new JobReplica(i == 0 ? agent.endpoint() : cluster.endpoint(i - 1), JOBS, SCHEDULE,
-                                run::started, run.lateSeconds::completeExceptionally));
-            }
-            for (int i = 0; i < PINGS_MAX && !run.lateSeconds.isDone(); i++) {
-                replicas.forEach(JobReplica::ping);
-                Thread.sleep(PING);
-            }
-            run.lateSeconds.completeExceptionally(new IllegalStateException("at no time did all jobs start"));
-            return run.lateSeconds.get();
+        try (Agents agents = Agents.start(cluster)) {
+            return lastOfThousand(agents);
+        }
+    }
+
+    /** Returns the seconds until the last of 1,000 jobs starts, as the median of seven planned times. */
+    static double lastOfThousand(Agents agents) throws Exception {
+        return Ratio.median(lateSeconds(agents, 1_000, 5, 7).stream().map(Collections::max).toList());
+    }
+
+    /** Returns how late each job has started, for this number of planned times at which all have started. */
+    static List<Collection<Double>> lateSeconds(Agents agents, int jobs, long everySeconds, int times)
+            throws Exception {
+        var run = new DueJobs(jobs, times);
+        List<JobReplica> replicas = agents
+                .replicas(new JobReplica.Jobs("due-" + jobs + "-", jobs, "@every " + everySeconds + "s"),
+                        run);
+        try {
+            return run.result.get(everySeconds * (times + SPARE_TIMES), TimeUnit.SECONDS);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("jobs have missed too many planned times; is the machine busy?",
+                    e);
         } finally {
             replicas.forEach(JobReplica::close);
         }
     }
 
-    private synchronized void started(HoldResponse.Granted run) {
+    @Override
+    public void started(JobReplica replica, HoldResponse.Granted run) {
         long planned = run.getPlanned().getSeconds();
-        BitSet jobs = started.computeIfAbsent(planned, time -> new BitSet());
-        int job = Math.toIntExact(run.getId());
-        if (jobs.get(job)) {
-            lateSeconds.completeExceptionally(new IllegalStateException("job " + job + " has started twice"));
+        Duration late = Duration.between(Instant.ofEpochSecond(planned), Instant.now());
+        add(planned, run.getId(), late.toNanos() / 1e9);
+        replica.finish(run.getId());
+    }
+
+    private synchronized void add(long planned, long job, double lateSeconds) {
+        Map<Long, Double> byJob = started.computeIfAbsent(planned, _ -> new HashMap<>());
+        if (byJob.put(job, lateSeconds) != null) {
+            failed(new IllegalStateException("job " + job + " has started twice"));
+        } else if (byJob.size() == jobs) {
+            complete.add(List.copyOf(byJob.values()));
         }
-        jobs.set(job);
-        if (jobs.cardinality() == JOBS) {
-            lateSeconds.complete(System.currentTimeMillis() / 1e3 - (double) planned);
+        if (complete.size() == times) {
+            result.complete(List.copyOf(complete));
         }
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        result.completeExceptionally(failure);
     }
 }
