@@ -264,6 +264,14 @@ class CallLimitsTest {
 
         putLargeValue();
 
+        await().untilAsserted(() -> {
+            List<Shown> errors = new ArrayList<>();
+            for (RawCalls client : stalled) {
+                errors.addAll(client.errors());
+            }
+            assertThat(errors).map(Shown::reason).containsOnly("OVERLOADED");
+            assertThat(errors).noneMatch(error -> error.metadata().containsKey("maybe_applied"));
+        });
         for (RawCalls client : stalled) {
             client.close();
         }

@@ -2,9 +2,16 @@ package dev.synod.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.synod.coordination.v1.PutValueRequest;
+import dev.synod.coordination.v1.PutValueResponse;
+import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.core.SharedLimit;
+import dev.synod.node.front.grpc.Shown;
+import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,6 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class PartialRequestsTest {
     private static final int LARGE = 100_000;
@@ -20,17 +29,38 @@ final class PartialRequestsTest {
     private final RequestTurns turns = new RequestTurns(LARGE, eventLoop::add);
     private PartialRequests requests = new PartialRequests(turns, LARGE, Duration.ofDays(1), eventLoop::add);
     private final List<String> refused = new ArrayList<>();
-    /** That of the last call. */
+    private final List<Shown> errors = new ArrayList<>();
+    /** Those of the last call. */
     private PartialRequests.Progress progress;
+    private Context context;
 
     private ServerStreamTracer call() {
-        return call("one");
+        return call(MethodType.UNARY, "one");
     }
 
-    private ServerStreamTracer call(String client) {
+    private ServerStreamTracer call(MethodType type, String client) {
         ServerStreamTracer tracer = requests.newServerStreamTracer("service/method", new Metadata());
-        tracer.filterContext(Context.ROOT)
-                .run(() -> progress = PartialRequests.onRefused(List.of(client), why -> refused.add(client)));
+        context = tracer.filterContext(Context.ROOT);
+        tracer.serverCallStarted(new ServerStreamTracer.ServerCallInfo<PutValueRequest, PutValueResponse>() {
+            @Override
+            public MethodDescriptor<PutValueRequest, PutValueResponse> getMethodDescriptor() {
+                return ValueServiceGrpc.getPutValueMethod().toBuilder().setType(type).build();
+            }
+
+            @Override
+            public Attributes getAttributes() {
+                return Attributes.EMPTY;
+            }
+
+            @Override
+            public String getAuthority() {
+                return "localhost";
+            }
+        });
+        context.run(() -> progress = PartialRequests.onRefused(List.of(client), why -> {
+            refused.add(client);
+            errors.add(Shown.of(why));
+        }));
         return tracer;
     }
 
@@ -47,6 +77,17 @@ final class PartialRequestsTest {
 
         assertThat(refused).hasSize(1);
         assertThat(requests.bytes()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UNARY, false", "SERVER_STREAMING, false", "BIDI_STREAMING, true"})
+    void onlyAStreamOfRequestsMayHaveBeenAppliedAndIsReset(MethodType type, boolean isStream) {
+        call(type, "one").inboundWireSize(LARGE + 1);
+        runEventLoop();
+
+        assertThat(errors).map(Shown::reason).containsExactly("OVERLOADED");
+        assertThat(errors.getFirst().metadata().containsKey("maybe_applied")).isEqualTo(isStream);
+        assertThat(context.isCancelled()).isEqualTo(isStream);
     }
 
     @Test
@@ -76,9 +117,9 @@ final class PartialRequestsTest {
     @Test
     void streamsOfTheClientThatUsesTheMostEndForTheRequestOfAnother() {
         for (int i = 0; i < 20; i++) {
-            call("greedy").inboundWireSize(LARGE / 10);
+            call(MethodType.BIDI_STREAMING, "greedy").inboundWireSize(LARGE / 10);
         }
-        call("other").inboundWireSize(LARGE / 4);
+        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 4);
         runEventLoop();
 
         assertThat(refused).isNotEmpty().containsOnly("greedy");
@@ -89,9 +130,9 @@ final class PartialRequestsTest {
     void stalledRequestsOfManySmallClientsMakeWayForALargerOne() {
         requests = new PartialRequests(turns, LARGE, Duration.ZERO, eventLoop::add);
         for (int i = 0; i < 10; i++) {
-            call("stalled " + i).inboundWireSize(LARGE / 10);
+            call(MethodType.BIDI_STREAMING, "stalled " + i).inboundWireSize(LARGE / 10);
         }
-        call("other").inboundWireSize(LARGE / 5);
+        call(MethodType.UNARY, "other").inboundWireSize(LARGE / 5);
         runEventLoop();
 
         assertThat(refused).containsExactly("stalled 0", "stalled 1");

@@ -1,15 +1,25 @@
 package dev.synod.node.rpc;
 
 import com.google.protobuf.MessageLite;
+import com.google.rpc.Status;
+import dev.synod.node.front.grpc.Shown;
+import io.grpc.protobuf.StatusProto;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2HeadersDecoder;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
-/** A client that can send parts of messages, which gRPC's own client cannot. It accepts no answers. */
+/** A client that can send parts of messages, which gRPC's own client cannot. It accepts only errors. */
 final class RawCalls implements AutoCloseable {
     private static final int DATA = 0;
     private static final int HEADERS = 1;
@@ -21,6 +31,8 @@ final class RawCalls implements AutoCloseable {
     private static final byte[] WINDOW_OF_ZERO = {0, 4, 0, 0, 0, 0};
 
     private final Socket socket;
+    private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder();
+    private final List<Shown> errors = new ArrayList<>();
     private int stream = -1;
 
     RawCalls(int port) throws IOException {
@@ -56,6 +68,26 @@ final class RawCalls implements AutoCloseable {
             frame(DATA, last && at + length == bytes.length ? END_STREAM : 0, stream,
                     ByteBuffer.wrap(bytes, at, length));
         }
+    }
+
+    /** The errors with which its calls have ended so far. */
+    List<Shown> errors() throws IOException, Http2Exception {
+        var in = new DataInputStream(socket.getInputStream());
+        while (in.available() > 0) {
+            int lengthAndType = in.readInt();
+            in.skipNBytes(1);
+            int id = in.readInt();
+            byte[] content = in.readNBytes(lengthAndType >>> 8);
+            CharSequence details = (lengthAndType & 0xFF) == HEADERS
+                    ? decoder.decodeHeaders(id, Unpooled.wrappedBuffer(content))
+                            .get("grpc-status-details-bin")
+                    : null;
+            if (details != null) {
+                errors.add(Shown.of(StatusProto.toStatusRuntimeException(
+                        Status.parseFrom(Base64.getDecoder().decode(details.toString())))));
+            }
+        }
+        return errors;
     }
 
     private void frame(int type, int flags, int id, ByteBuffer content) throws IOException {
