@@ -87,8 +87,8 @@ type AcquireLockRequest struct {
 	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// The session that makes the request. It must be attached to this sidecar.
 	SessionId int64 `protobuf:"varint,2,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
-	// Identifies the request within its session. A call that is repeated after a broken connection keeps its
-	// place in the queue.
+	// Identifies the request within its session. After a broken connection, a call keeps its place in the
+	// queue if it is repeated within three election timeouts, which is 3 s by default.
 	Request *Request `protobuf:"bytes,3,opt,name=request,proto3" json:"request,omitempty"`
 	// The name of the lock.
 	Name string `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"`
