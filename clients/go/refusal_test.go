@@ -1,12 +1,16 @@
 package synod
 
 import (
+	"context"
 	"errors"
 	"net"
 	"testing"
 	"time"
 
+	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
@@ -61,5 +65,46 @@ func TestSetReportsTheLastRefusalAtItsTimeout(t *testing.T) {
 	var failure *Error
 	if err := r.Set(t.Context(), nil); !errors.As(err, &failure) || failure.Reason != "OVERLOADED" || !failure.MaybeApplied {
 		t.Fatalf("got %#v, want the refusal of the sidecar", err)
+	}
+}
+
+// refusingSidecar ends each put with its next error.
+type refusingSidecar struct {
+	pb.UnimplementedValueServiceServer
+	refusals chan error
+}
+
+func (s refusingSidecar) PutValue(context.Context, *pb.PutValueRequest) (*pb.PutValueResponse, error) {
+	return nil, <-s.refusals
+}
+
+func TestARefusedWriteIsRepeatedUntilItMayHaveBeenApplied(t *testing.T) {
+	t.Parallel()
+	refusals := make(chan error, 4)
+	refuse := func(code codes.Code, reason string, metadata map[string]string) {
+		refusal, err := status.New(code, "refused").WithDetails(&errdetails.ErrorInfo{Reason: reason, Metadata: metadata})
+		if err != nil {
+			t.Fatal(err)
+		}
+		refusals <- refusal.Err()
+	}
+	refuse(codes.ResourceExhausted, "OVERLOADED", nil)
+	refuse(codes.Unavailable, "NO_LEADER", nil)
+	refuse(codes.Unavailable, "DRAINING", nil)
+	refuse(codes.Unavailable, "NO_LEADER", map[string]string{"maybe_applied": "true"})
+	close(refusals)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := grpc.NewServer()
+	pb.RegisterValueServiceServer(server, refusingSidecar{refusals: refusals})
+	go func() { _ = server.Serve(listener) }()
+	defer server.Stop()
+	c := New(Endpoint(listener.Addr().String()), TokenFile(""), Timeout(time.Minute))
+	defer c.Close()
+	var failure *Error
+	if _, err := c.Put(t.Context(), "k", nil); !errors.As(err, &failure) || !failure.MaybeApplied || len(refusals) > 0 {
+		t.Fatalf("got %#v with %d refusals left, want the last one", err, len(refusals))
 	}
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { createServer } from "node:http";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, escape, LockLost, LockTimeout, SynodError } from "@synod/client";
@@ -174,6 +175,21 @@ test("no sidecar is an error that says what to do", async (t) => {
 test("a write without an answer may have been applied", async (t) => {
   const { endpoint } = await listen(t, (socket) => socket.once("data", () => socket.destroy()));
   await assert.rejects(new Client({ endpoint }).put("k", "v"), { maybeApplied: true });
+});
+
+test("a refused write is repeated until it may have been applied", async (t) => {
+  const errors = [
+    { code: "RESOURCE_EXHAUSTED", reason: "OVERLOADED" },
+    { code: "UNAVAILABLE", reason: "NO_LEADER" },
+    { code: "UNAVAILABLE", reason: "DRAINING" },
+    { code: "UNAVAILABLE", reason: "NO_LEADER", metadata: { maybe_applied: "true" } },
+  ];
+  const http = createServer((request, response) => {
+    response.writeHead(503, { connection: "close" }).end(JSON.stringify({ error: { message: "refused", ...errors.shift() } }));
+  });
+  const { endpoint } = await listen(t, (socket) => http.emit("connection", socket));
+  await assert.rejects(new Client({ endpoint, timeoutMs: PATIENCE_MS }).put("k", "v"), { reason: "NO_LEADER", maybeApplied: true });
+  assert.deepEqual(errors, []);
 });
 
 test("a connection that stays silent is closed", async (t) => {

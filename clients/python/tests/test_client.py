@@ -1,9 +1,11 @@
 import asyncio
+import json
 import os
 import pickle
 import socket
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 from support import PATIENCE, break_lock, holders, queued, run, until
@@ -205,6 +207,31 @@ def test_a_write_without_an_answer_may_have_been_applied():
         with pytest.raises(ConnectionError) as failed:
             Client(f"127.0.0.1:{server.getsockname()[1]}").put("k", "v")
     assert failed.value.maybe_applied
+
+
+def test_a_refused_write_is_repeated_until_it_may_have_been_applied():
+    errors = [
+        {"code": "RESOURCE_EXHAUSTED", "reason": "OVERLOADED"},
+        {"code": "UNAVAILABLE", "reason": "NO_LEADER"},
+        {"code": "UNAVAILABLE", "reason": "DRAINING"},
+        {"code": "UNAVAILABLE", "reason": "NO_LEADER", "metadata": {"maybe_applied": "true"}},
+    ]
+
+    class Refusing(BaseHTTPRequestHandler):
+        def do_POST(self):
+            self.rfile.read(int(self.headers["Content-Length"]))
+            body = json.dumps({"error": {"message": "refused", **errors.pop(0)}}).encode()
+            self.send_response(503)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Refusing) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        with pytest.raises(SynodError) as failed:
+            Client(f"127.0.0.1:{server.server_port}", timeout=PATIENCE).put("k", "v")
+        server.shutdown()
+    assert (failed.value.reason, failed.value.maybe_applied, errors) == ("NO_LEADER", True, [])
 
 
 def test_a_missing_token_file_is_a_permission_error(synod):

@@ -125,7 +125,8 @@ class Sidecar:
                 with self.request(f"/v1/{method}", deadline, body, writes=writes) as (connection, response):
                     return _read(connection, response, deadline)
             except SynodError as error:
-                refused = error.reason in ("SIDECAR_UNAVAILABLE", "DRAINING", *BUSY) and not error.maybe_applied
+                passing = error.reason in ("SIDECAR_UNAVAILABLE", "DRAINING", "NO_LEADER", *BUSY)
+                refused = passing and not error.maybe_applied
                 if not (refused if writes else is_temporary(error)):
                     raise
                 if not failure or now() < deadline:  # an attempt that was cut short does not know the cause
