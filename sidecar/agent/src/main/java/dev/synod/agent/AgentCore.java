@@ -181,6 +181,11 @@ public final class AgentCore {
         return link == null ? 0 : link.number;
     }
 
+    /** The cluster of the link for new requests. */
+    String cluster() {
+        return Objects.requireNonNull(links.current(), "the agent has no member").roster().cluster();
+    }
+
     void linkChanged() {
         emit(new LinkEffect.Use(link()));
         List.copyOf(sessions.values()).forEach(Session::advance);

@@ -27,6 +27,13 @@ public sealed interface AgentEffect {
     /** Sends the request of a call. */
     record Forward(long request, long call) implements AgentEffect {}
 
+    /**
+     * Sends the request of a watch again. The call that brought it may have ended, if others share it.
+     *
+     * @param startRevision replaces that of the request; 0 unless the watch has a {@link AgentEvent.History}
+     */
+    record ContinueWatch(long request, Opaque watch, long startRevision) implements AgentEffect {}
+
     /** Cancels a request of any kind. */
     record Cancel(long request) implements AgentEffect {}
 

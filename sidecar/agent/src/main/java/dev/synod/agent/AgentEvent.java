@@ -48,7 +48,7 @@ public sealed interface AgentEvent {
      * @param timeoutNanos how long it may wait for a member; {@link Long#MAX_VALUE} if it has no deadline
      * @param isResumable whether it is a stream or a wait without a limit, and its client continues it at
      *     another member without a loss
-     * @param watched null unless it is a watch that can share a call to the member
+     * @param watched null unless it is a watch
      */
     record Called(long call, Repetition repetition, long claimant, long timeoutNanos, boolean isResumable,
             @Nullable Watched watched) implements AgentEvent {
@@ -59,12 +59,22 @@ public sealed interface AgentEvent {
     }
 
     /**
-     * What a watch reports.
+     * A watch that the agent can continue at another member.
+     *
+     * @param watch its request, for {@link AgentEffect.ContinueWatch}
+     * @param history null if its first message has the whole state, as for a lock. Such a watch is not
+     *     shared, because a lock, an election or a group can change without a new revision
+     */
+    record Watched(Opaque watch, @Nullable History history) {}
+
+    /**
+     * The changes that a watch of values reports. Its first message has none.
      *
      * @param topic equal for watches that differ only in their start
      * @param startRevision the first revision to report; 0 for all changes from now on
+     * @param hasRareBookmarks whether it has asked for fewer bookmarks than the default
      */
-    record Watched(String topic, long startRevision) {}
+    record History(String topic, long startRevision, boolean hasRareBookmarks) {}
 
     /** What happens if a call is made twice. */
     enum Repetition {
@@ -88,10 +98,10 @@ public sealed interface AgentEvent {
     record Heard(long request, long revision, SessionMessage message) implements AgentEvent {}
 
     /**
-     * A message for {@link AgentEffect.Forward}.
+     * A message for {@link AgentEffect.Forward} or {@link AgentEffect.ContinueWatch}.
      *
      * @param isGrant whether it says that the session holds a lock or leads
-     * @param progress needed only if the call has {@link Watched}
+     * @param progress needed only if the call has a {@link History}
      */
     record Answered(long request, Opaque answer, boolean isGrant, @Nullable Progress progress)
             implements AgentEvent {
@@ -120,7 +130,12 @@ public sealed interface AgentEvent {
         FAILED,
         /** The connection broke, and the call may have reached the member. */
         LOST,
-        /** The connection broke before the call was sent, or the member is stopping and has refused it. */
+        /** The member is stopping and has ended a campaign. The candidate may stand, and may ask again. */
+        INTERRUPTED,
+        /**
+         * The connection broke before the call was sent. Or the member is stopping, and has refused the call
+         * or ended the watch.
+         */
         NOT_SENT
     }
 }

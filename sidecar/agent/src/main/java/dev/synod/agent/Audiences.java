@@ -13,23 +13,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class Audiences {
     /** Calls with equal places have the same future. */
-    private record Place(String topic, long link, long revision, boolean awaitsBookmark) {}
+    private record Place(String topic, long revision, boolean awaitsBookmark) {}
 
     private static final Comparator<Place> ORDER = Comparator.comparingLong(Place::revision)
-            .thenComparing(Place::topic).thenComparingLong(Place::link).thenComparing(Place::awaitsBookmark);
+            .thenComparing(Place::topic).thenComparing(Place::awaitsBookmark);
 
     private static final class Audience {
         final long call;
-        final AgentEvent.Watched watched;
+        final AgentEvent.History history;
         final TreeSet<Long> listeners = new TreeSet<>();
         /** A watch with a start revision gets a bookmark at the end of its history, whatever its interval. */
         boolean awaitsBookmark;
         @Nullable Place place;
 
-        Audience(long call, AgentEvent.Watched watched) {
+        Audience(long call, AgentEvent.History history) {
             this.call = call;
-            this.watched = watched;
-            this.awaitsBookmark = watched.startRevision() > 0;
+            this.history = history;
+            this.awaitsBookmark = history.startRevision() > 0 && history.hasRareBookmarks();
         }
     }
 
@@ -37,8 +37,8 @@ final class Audiences {
     private final TreeMap<Long, Audience> byListener = new TreeMap<>();
     private final TreeMap<Place, Audience> byPlace = new TreeMap<>(ORDER);
 
-    void add(long call, AgentEvent.Watched watched) {
-        var audience = new Audience(call, watched);
+    void add(long call, AgentEvent.History history) {
+        var audience = new Audience(call, history);
         audience.listeners.add(call);
         byCall.put(call, audience);
         byListener.put(call, audience);
@@ -51,17 +51,17 @@ final class Audiences {
     }
 
     /** Notes a message that all listeners have got. Returns whether another call serves them from now on. */
-    boolean advance(long call, long link, AgentEvent.Progress progress) {
+    boolean advance(long call, AgentEvent.Progress progress) {
         Audience audience = byCall.get(call);
         if (audience == null) {
             return false;
         }
         leavePlace(audience);
         audience.awaitsBookmark &= !progress.isBookmark();
-        if (progress.revision() < audience.watched.startRevision() - 1) {
+        if (progress.revision() < audience.history.startRevision() - 1) {
             return false; // it still omits changes
         }
-        var place = new Place(audience.watched.topic(), link, progress.revision(), audience.awaitsBookmark);
+        var place = new Place(audience.history.topic(), progress.revision(), audience.awaitsBookmark);
         Audience other = byPlace.putIfAbsent(place, audience);
         if (other == null) {
             audience.place = place;
@@ -71,6 +71,14 @@ final class Audiences {
         other.listeners.addAll(audience.listeners);
         audience.listeners.clear();
         return true;
+    }
+
+    /** The call has lost its member. It gets no further listeners until another member has answered. */
+    void interrupt(long call) {
+        Audience audience = byCall.get(call);
+        if (audience != null) {
+            leavePlace(audience);
+        }
     }
 
     /** Removes a listener. Returns the call that nobody needs any more; 0 for none. */

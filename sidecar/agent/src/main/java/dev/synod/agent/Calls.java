@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>When a session has moved, its claims at the previous member count as lost. A member that lags does
  *   not learn of the move, and would never end them.
  *   <li>Equal watches share one call ({@link Audiences}).
+ *   <li>A watch continues at the next member if its member stops, or if the agent leaves a member that works.
+ *   It ends if no member of the same cluster answers in time, because its client takes silence to mean that
+ *   nothing has changed.
  * </ol>
  */
 final class Calls {
@@ -43,8 +46,8 @@ final class Calls {
     void called(AgentEvent.Called event) {
         Call call = new Call(event);
         open.put(call.id, call);
-        if (event.watched() != null) {
-            audiences.add(call.id, event.watched());
+        if (call.history != null) {
+            audiences.add(call.id, call.history);
         }
         call.begin();
     }
@@ -72,7 +75,7 @@ final class Calls {
         }
     }
 
-    /** The agent no longer uses this link. Its calls get some time to end, unless it has failed. */
+    /** The agent no longer uses this link. Unless it has failed, watches move, and calls get time to end. */
     void left(long link, boolean hasFailed) {
         for (Call call : List.copyOf(open.values())) {
             if (call.request == 0 || call.link != link || call.completion != null) {
@@ -80,6 +83,8 @@ final class Calls {
             }
             if (hasFailed) {
                 call.lost();
+            } else if (call.watch != null) {
+                call.moveOn();
             } else {
                 call.linger();
             }
@@ -100,16 +105,27 @@ final class Calls {
         final long id;
         final Repetition repetition;
         final long claimant;
-        final long deadlineNanos;
         final boolean isResumable;
         final Timer timer = agent.timer(this::due);
+        long deadlineNanos;
         int attempts;
         /** Whether an earlier attempt may have taken effect. */
         boolean mayLive;
         /** Whether a member has granted it, so that a later refusal is not the whole truth. */
         boolean granted;
-        /** Whether the application has received a message. */
+        /** Whether the application has received a message; for a watch, from its current member. */
         boolean answered;
+
+        // Only for a watch.
+
+        final @Nullable Opaque watch;
+        final AgentEvent.@Nullable History history;
+        /** The cluster whose revisions it has reported. */
+        String cluster = "";
+        /** The first revision of its history that it has not reported. */
+        long nextRevision;
+        /** Whether it has had messages from an earlier member. */
+        boolean isContinued;
 
         // The current attempt.
 
@@ -130,6 +146,9 @@ final class Calls {
             claimant = event.claimant();
             isResumable = event.isResumable();
             deadlineNanos = Deadlines.after(agent.now().nanos(), event.timeoutNanos());
+            watch = event.watched() == null ? null : event.watched().watch();
+            history = event.watched() == null ? null : event.watched().history();
+            nextRevision = history == null ? 0 : history.startRevision();
         }
 
         void begin() {
@@ -175,14 +194,24 @@ final class Calls {
             if (agent.link() == 0 || here != null && !here.isAttached() || pauses()) {
                 return false;
             }
+            if (isContinued && !cluster.equals(agent.cluster())) {
+                fail(Problem.MEMBER_LOST);
+                return true;
+            }
             blocked.remove(id);
             timer.clear();
+            cluster = agent.cluster();
             link = agent.link();
             sentNanos = agent.now().nanos();
             session = here;
             generation = here == null ? 0 : here.generation();
             request = agent.request(this::hear);
-            agent.emit(new AgentEffect.Forward(request, id));
+            if (isContinued && watch != null) {
+                timer.set(deadlineNanos);
+                agent.emit(new AgentEffect.ContinueWatch(request, watch, nextRevision));
+            } else {
+                agent.emit(new AgentEffect.Forward(request, id));
+            }
             return true;
         }
 
@@ -207,12 +236,39 @@ final class Calls {
                 mayLive = true;
                 session = session == null ? agent.session(claimant) : session;
                 report();
+            } else if (watch != null) {
+                advance(answer.progress());
             } else if (held.size() == 1) {
                 pass();
-                if (answer.progress() != null && audiences.advance(id, link, answer.progress())) {
+            }
+        }
+
+        void advance(AgentEvent.@Nullable Progress progress) {
+            if (isContinued && !answered) {
+                timer.clear();
+                if (history != null) {
+                    held.clear(); // the listeners know that the watch has begun
+                }
+            }
+            pass();
+            if (history != null && progress != null) {
+                nextRevision = Math.max(nextRevision, progress.revision() + 1);
+                if (audiences.advance(id, progress)) {
                     forget();
                 }
             }
+        }
+
+        /** The member will not serve the call, and has done nothing that forbids another attempt. */
+        void moveOn() {
+            if (watch != null && answered) {
+                isContinued = true;
+                answered = false;
+                attempts = 0;
+                deadlineNanos = agent.patientUntilNanos();
+                audiences.interrupt(id);
+            }
+            retryOr(Problem.MEMBER_LOST);
         }
 
         /** Reports the grant that is held back, if that is allowed now. */
@@ -255,7 +311,11 @@ final class Calls {
                 }
                 case REFUSED -> end(status, granted || mayLive && repetition != Repetition.REMEMBERED);
                 case SESSION_GONE, DENIED, FAILED -> end(status, mayLive);
-                case NOT_SENT -> retryOr(Problem.MEMBER_LOST);
+                case NOT_SENT -> moveOn();
+                case INTERRUPTED -> {
+                    mayLive = true;
+                    moveOn();
+                }
                 case LOST -> lost();
             }
         }

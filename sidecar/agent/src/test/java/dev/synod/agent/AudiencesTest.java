@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.agent.AgentEffect.Answer;
 import dev.synod.agent.AgentEffect.Cancel;
+import dev.synod.agent.AgentEffect.ContinueWatch;
 import dev.synod.agent.AgentEffect.EndCall;
+import dev.synod.agent.AgentEffect.FailCall;
 import dev.synod.agent.AgentEffect.Forward;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.AgentEvent.Repetition;
@@ -18,17 +20,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Equal watches share a call to the member, and none of them notices that. */
+/** Equal watches share a call, which continues at the next member, and none of them notices that. */
 final class AudiencesTest {
     /** A message with the changes of some revisions, or with none. */
     private record Message(String topic, List<Long> changes) implements Opaque {}
 
+    private static final Opaque REQUEST = new ScriptedAgent.Text("request");
+
     private final ScriptedAgent agent = new ScriptedAgent();
+    private boolean hasRareBookmarks = true;
 
     /** Returns the number of its request. */
     private long watch(long call, String topic, long start) {
         agent.happens(new AgentEvent.Called(call, Repetition.READS, 0, Long.MAX_VALUE, true,
-                new AgentEvent.Watched(topic, start)));
+                new AgentEvent.Watched(REQUEST, new AgentEvent.History(topic, start, hasRareBookmarks))));
         return agent.last(Forward.class).request();
     }
 
@@ -92,14 +97,112 @@ final class AudiencesTest {
     }
 
     @Test
-    void aWatchDoesNotJoinACallAtAMemberThatTheAgentHasLeft() {
-        var audiences = new Audiences();
-        var progress = new AgentEvent.Progress(5, false);
-        LongStream.of(1, 2, 3).forEach(call -> audiences.add(call, new AgentEvent.Watched("a", 0)));
+    void aResumedWatchWithFrequentBookmarksJoinsAtOnce() {
+        hasRareBookmarks = false;
+        created(watch(1, "a", 0), 5);
+        long resumed = watch(2, "a", 6);
 
-        assertThat(audiences.advance(1, 1, progress)).isFalse();
-        assertThat(audiences.advance(2, 2, progress)).isFalse();
-        assertThat(audiences.advance(3, 2, progress)).isTrue();
+        created(resumed, 5);
+
+        assertThat(cancelled()).containsExactly(resumed);
+    }
+
+    /** The member ends the request because it stops. */
+    private void interrupt(long request) {
+        agent.happens(new AgentEvent.Ended(request, Ending.NOT_SENT, REQUEST));
+    }
+
+    private ContinueWatch continued() {
+        agent.pass(ScriptedAgent.SECOND / 10);
+        return agent.last(ContinueWatch.class);
+    }
+
+    private List<Opaque> receivedBy(long call) {
+        return agent.all(Answer.class).stream().filter(answer -> answer.call() == call).map(Answer::answer)
+                .toList();
+    }
+
+    @Test
+    void aSharedWatchContinuesAfterItsLastRevisionAtEachStopAlsoWithoutItsFirstListener() {
+        long request = watch(1, "a", 0);
+        created(request, 5);
+        created(watch(2, "a", 0), 5);
+        agent.happens(new AgentEvent.Cancelled(1));
+        List<Opaque> expected = new ArrayList<>(receivedBy(2));
+
+        for (long revision = 6; revision < 16; revision++) {
+            interrupt(request);
+            request = continued().request();
+            assertThat(continued()).isEqualTo(new ContinueWatch(request, REQUEST, revision));
+            created(request, revision - 1);
+            var change = new Message("a", List.of(revision));
+            send(request, change, revision, false);
+            expected.add(change);
+            agent.pass(2 * ScriptedAgent.PATIENCE);
+        }
+
+        assertThat(receivedBy(2)).isEqualTo(expected);
+        assertThat(agent.all(FailCall.class)).isEmpty();
+    }
+
+    @Test
+    void aWatchOfTheFutureContinuesWithItsStart() {
+        long request = watch(1, "a", 100);
+        created(request, 5);
+
+        interrupt(request);
+
+        assertThat(continued().startRevision()).isEqualTo(100);
+    }
+
+    @Test
+    void aWatchOfAStateContinuesWithTheWholeState() {
+        agent.happens(new AgentEvent.Called(1, Repetition.READS, 0, Long.MAX_VALUE, true,
+                new AgentEvent.Watched(REQUEST, null)));
+        long request = agent.last(Forward.class).request();
+        var before = new ScriptedAgent.Text("before");
+        var after = new ScriptedAgent.Text("after");
+        agent.happens(new AgentEvent.Answered(request, before, false));
+
+        interrupt(request);
+        agent.happens(new AgentEvent.Answered(continued().request(), after, false));
+
+        assertThat(receivedBy(1)).containsExactly(before, after);
+    }
+
+    @Test
+    void aWatchEndsIfThereIsNoNextMember() {
+        long request = watch(1, "a", 0);
+        created(request, 5);
+
+        interrupt(request);
+        agent.loseMember();
+        agent.pass(ScriptedAgent.PATIENCE);
+
+        assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(1, Problem.NO_MEMBER, false));
+    }
+
+    @Test
+    void aWatchEndsIfTheNextMemberDoesNotAnswer() {
+        long request = watch(1, "a", 0);
+        created(request, 5);
+
+        interrupt(request);
+        agent.pass(ScriptedAgent.PATIENCE);
+
+        assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(1, Problem.MEMBER_LOST, false));
+    }
+
+    @Test
+    void aWatchDoesNotJoinACallThatHasNoMember() {
+        long first = watch(1, "a", 0);
+        long second = watch(2, "a", 0);
+        created(first, 5);
+        interrupt(first);
+
+        created(second, 5);
+
+        assertThat(cancelled()).isEmpty();
     }
 
     /** A call at a member that sends its messages late, and several revisions at once. */

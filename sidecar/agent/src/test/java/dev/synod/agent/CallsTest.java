@@ -43,7 +43,7 @@ final class CallsTest {
     @ParameterizedTest
     @CsvSource({"REMEMBERED, LOST, FAILED, true", "REMEMBERED, LOST, SESSION_GONE, true",
         "REMEMBERED, LOST, REFUSED, false", "HARMFUL, NOT_SENT, FAILED, false",
-        "READS, LOST, FAILED, false"})
+        "HARMFUL, INTERRUPTED, FAILED, true", "READS, LOST, FAILED, false"})
     void theErrorOfARetryTellsWhetherTheFirstAttemptMayHaveAnEffect(Repetition repetition, Ending first,
             Ending second, boolean maybeApplied) {
         call(repetition, 0);
@@ -85,6 +85,14 @@ final class CallsTest {
         agent.happens(new AgentEvent.Answered(agent.last(Forward.class).request(), TEXT, false));
         end(Ending.LOST);
         assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(CALL, Problem.MEMBER_LOST, false));
+    }
+
+    @Test
+    void aCampaignThatAStoppingMemberEndsMayHaveBeenApplied() {
+        call(Repetition.REMEMBERED, 0);
+        agent.happens(new AgentEvent.Answered(agent.last(Forward.class).request(), TEXT, false));
+        end(Ending.INTERRUPTED);
+        assertThat(agent.all(FailCall.class)).containsExactly(new FailCall(CALL, Problem.MEMBER_LOST, true));
     }
 
     @Test

@@ -128,6 +128,25 @@ final class LinksTest {
     }
 
     @Test
+    void aWatchDoesNotContinueInAnotherCluster() {
+        start("a");
+        agent.happens(new AgentEvent.Called(1, Repetition.READS, 0, Long.MAX_VALUE, true,
+                new AgentEvent.Watched(ScriptedNetwork.ERROR, null)));
+        long request = agent.last(AgentEffect.Forward.class).request();
+        agent.happens(new AgentEvent.Answered(request, ScriptedNetwork.ERROR, false));
+        network.members.forEach(network::kill);
+        network.add("a").cluster = "restored";
+        agent.pass(SECOND / 2);
+
+        agent.happens(new AgentEvent.Ended(request, Ending.NOT_SENT, ScriptedNetwork.ERROR));
+        agent.pass(ScriptedAgent.PATIENCE);
+
+        assertThat(agent.all(AgentEffect.ContinueWatch.class)).isEmpty();
+        assertThat(agent.all(AgentEffect.FailCall.class))
+                .containsExactly(new AgentEffect.FailCall(1, Problem.MEMBER_LOST, false));
+    }
+
+    @Test
     void aCachedAddressLeadsToNoOtherClusterWhileTheKnownOneAnswers() {
         start("a", "b", "c");
         Member gone = network.own();

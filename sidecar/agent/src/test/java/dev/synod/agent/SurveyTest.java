@@ -145,6 +145,21 @@ final class SurveyTest {
     }
 
     @Test
+    void aWatchFollowsAMove() {
+        inZoneOf(second);
+        agent.happens(new AgentEvent.Called(1, Repetition.READS, 0, Long.MAX_VALUE, true,
+                new AgentEvent.Watched(ScriptedNetwork.ERROR, null)));
+        long request = agent.last(AgentEffect.Forward.class).request();
+        agent.happens(new AgentEvent.Answered(request, ScriptedNetwork.ERROR, false));
+
+        agent.pass(5 * SECOND);
+
+        assertThat(network.own()).isSameAs(second);
+        assertThat(agent.all(AgentEffect.Cancel.class)).containsExactly(new AgentEffect.Cancel(request));
+        assertThat(agent.all(AgentEffect.ContinueWatch.class)).hasSize(1);
+    }
+
+    @Test
     void anAgentThatAlwaysHasACallMovesBetweenTwoOfThem() {
         inZoneOf(second);
         call(1, false);

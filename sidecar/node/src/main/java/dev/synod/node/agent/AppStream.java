@@ -8,6 +8,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.node.rpc.Backlog;
+import dev.synod.node.rpc.Connection;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Linger;
@@ -20,7 +21,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** The stream of a session between an application and its agent. */
-final class AppStream implements StreamObserver<AttachSessionRequest> {
+final class AppStream implements StreamObserver<AttachSessionRequest>, Connection.Session {
     private static final Duration GRACE_DEFAULT = Duration.ofMillis(500);
     private static final long GRACE_SECONDS_MAX = 3_600;
 
@@ -32,6 +33,10 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private final Feed<AttachSessionResponse> feed;
     /** 0 before the first message. */
     private long number;
+    /** The number of the session, once it is attached. */
+    private long session;
+    /** The key of the session, or its number. */
+    private long sessionId;
     private long revision;
     private Duration grace = Duration.ZERO;
     private boolean attached;
@@ -76,6 +81,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
                         Math.max(0, attach.getOnDisconnectGrace().getNanos()))
                 : GRACE_DEFAULT;
         number = driver.add(this);
+        sessionId = application.shown(attach.getSessionId());
         driver.happened(new AgentEvent.Attach(number, attach.getSessionId(),
                 Bytes.of(attach.getSecret().toByteArray()), grace.toNanos(), application.name()));
     }
@@ -106,6 +112,7 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
     private void leave() {
         if (!gone) {
             gone = true;
+            application.connection().remove(this);
             presence.ended(hasLeft -> {
                 if (hasLeft) {
                     linger.outlast(grace);
@@ -114,6 +121,27 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
             });
         }
     }
+
+    // For the connection, which shows the key of the session in its watches.
+
+    @Override
+    public long number() {
+        return session;
+    }
+
+    @Override
+    public long id() {
+        return sessionId;
+    }
+
+    @Override
+    public long application() {
+        return application.application();
+    }
+
+    /** The stream reports its own end. */
+    @Override
+    public void connectionEnded() {}
 
     // To the application.
 
@@ -128,8 +156,12 @@ final class AppStream implements StreamObserver<AttachSessionRequest> {
         feed.add(response, 1, revision);
         if (tell.message() instanceof SessionMessage.StateChange change && change.isLast()) {
             feed.complete();
-        } else if (!attached && tell.message() instanceof SessionMessage.Attached) {
+        } else if (!attached && tell.message() instanceof SessionMessage.Attached first) {
             attached = true;
+            session = first.number();
+            if (!gone) {
+                application.connection().add(this);
+            }
             application.rename(tell.application());
             out.request(1);
         }

@@ -165,6 +165,8 @@ final class CoreDriver implements LocalSessions {
             case AgentEffect.EndSession e -> ifOpen(requests.get(e.request()), MemberRequest::halfClose);
             case AgentEffect.Forward e -> ifOpen(calls.get(e.call()),
                     call -> requests.put(e.request(), call.forward(link(), e.request())));
+            case AgentEffect.ContinueWatch e -> requests.put(e.request(),
+                    ((WatchRequest) e.watch()).from(e.startRevision()).send(this, link(), e.request()));
             case AgentEffect.Cancel e -> ifOpen(requests.remove(e.request()), MemberRequest::cancel);
             case AgentEffect.SendToStream e -> ifOpen(streams.get(e.stream()), stream -> stream.tell(e));
             case AgentEffect.RefuseStream e -> ifOpen(streams.get(e.stream()),

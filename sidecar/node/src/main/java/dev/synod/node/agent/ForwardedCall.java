@@ -1,5 +1,6 @@
 package dev.synod.node.agent;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.synod.agent.AgentEffect;
 import dev.synod.agent.AgentEvent;
 import dev.synod.agent.Opaque;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * decides when it is sent, and what the application receives.
  */
 final class ForwardedCall extends ServerCall.Listener<byte[]> {
-    @SuppressWarnings("ArrayRecordComponent") // messages are passed on, never compared
-    private record Message(byte[] bytes) implements Opaque {}
-
     private final CoreDriver driver;
     private final ServerCall<byte[], byte[]> call;
     private final ForwardedMethod method;
@@ -33,6 +31,7 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     private final boolean resumes;
     private final @Nullable Deadline deadline = Context.current().getDeadline();
     private byte @Nullable [] request;
+    private @Nullable WatchRequest watch;
     private long number;
     private @Nullable MemberRequest<byte[]> attempt;
     private boolean answered;
@@ -63,7 +62,13 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
         Duration remaining = CallDeadline.remaining();
         number = driver.add(this);
         long timeoutNanos = remaining == null ? Long.MAX_VALUE : remaining.toNanos();
-        driver.happened(method.called(number, whole, application.name(), timeoutNanos, resumes));
+        if (method.watches()) {
+            watch = new WatchRequest(method, UnsafeByteOperations.unsafeWrap(whole),
+                    application.nameInWatches());
+            driver.happened(watch.called(number, timeoutNanos, resumes));
+        } else {
+            driver.happened(method.called(number, whole, timeoutNanos, resumes));
+        }
     }
 
     @Override
@@ -74,28 +79,27 @@ final class ForwardedCall extends ServerCall.Listener<byte[]> {
     // From the core.
 
     MemberRequest<byte[]> forward(Link link, long requestNumber) {
-        var sending = new MemberRequest<>(driver, requestNumber, link, method.descriptor(), deadline,
-                answer -> driver.happened(
-                        new AgentEvent.Answered(requestNumber, new Message(answer), method.isGrant(answer),
-                                method.progress(answer))));
-        attempt = sending;
-        sending.start(SessionKeyFilter.headers(application.name()), Objects.requireNonNull(request));
-        sending.halfClose();
-        if (method.reads()) {
-            sending.readOn(Integer.MAX_VALUE - 1); // a watch may continue for other applications
-        }
-        return sending;
+        attempt = watch != null
+                ? watch.send(driver, link, requestNumber)
+                : method.send(driver, link, requestNumber, deadline, application.name(),
+                        Objects.requireNonNull(request));
+        return attempt;
     }
 
-    void answer(Opaque message) {
+    void answer(Opaque answer) {
+        var message = (MemberRequest.Message) answer;
+        attempt = message.source(); // that of another call, if a watch is shared
         if (!answered) {
             answered = true;
-            request = null; // it is never sent again, and the gate no longer counts it
+            // It is never sent again from here, and the gate no longer counts it.
+            request = null;
+            watch = null;
+            method.noteSession(message.bytes(), application);
             call.sendHeaders(new Metadata());
         }
-        call.sendMessage(((Message) message).bytes());
-        if (!method.reads()) {
-            attempt().readOn(1);
+        call.sendMessage(message.bytes());
+        if (!method.watches()) {
+            message.source().readOn(1);
         }
     }
 

@@ -8,27 +8,27 @@ import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Repetition;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.node.rpc.CallKind;
 import dev.synod.node.rpc.Method;
 import dev.synod.node.rpc.Methods;
+import dev.synod.node.rpc.SessionKeyFilter;
+import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from the bytes of a method's messages the few facts that the core needs. */
+/** Sends the requests of a method, and reads from their bytes the few facts that the core needs. */
 final class ForwardedMethod {
-    /** The core keeps the request of a watch that it may share. Only unknown fields make one larger. */
-    private static final int WATCH_BYTES_MAX = 1_024;
-
     private final MethodDescriptor<byte[], byte[]> descriptor;
     private final Summaries summaries;
     private final boolean watchesValues;
+    private final boolean watches;
     private final boolean reads;
+    private final boolean opensSession;
     private final boolean acquires;
     private final boolean campaigns;
     /** The tags of three fields of the request; 0 if the core does not need them. */
@@ -43,6 +43,8 @@ final class ForwardedMethod {
         this.watchesValues = descriptor.getFullMethodName()
                 .equals(ValueServiceGrpc.getWatchValuesMethod().getFullMethodName());
         this.reads = method.repetition() == Method.Repetition.READS;
+        this.watches = method.kind() == CallKind.WATCH;
+        this.opensSession = method.kind() == CallKind.CREATE_SESSION;
         this.acquires = method.kind() == CallKind.ACQUIRE;
         this.campaigns = method.kind() == CallKind.CAMPAIGN;
         this.sessionTag = acquires || campaigns ? tag("session_id", WireFormat.WIRETYPE_VARINT) : 0;
@@ -64,8 +66,12 @@ final class ForwardedMethod {
         return tag("namespace", WireFormat.WIRETYPE_LENGTH_DELIMITED);
     }
 
-    boolean reads() {
-        return reads;
+    boolean watches() {
+        return watches;
+    }
+
+    boolean watchesValues() {
+        return watchesValues;
     }
 
     MethodDescriptor<byte[], byte[]> descriptor() {
@@ -77,16 +83,14 @@ final class ForwardedMethod {
     }
 
     /**
-     * The event for a call with this request.
+     * The event for a call with this request, unless it is a watch.
      *
      * @param resumes see {@link dev.synod.node.rpc.Resumption}
      */
-    AgentEvent.Called called(long call, byte[] request, long application, long timeoutNanos,
-            boolean resumes) {
+    AgentEvent.Called called(long call, byte[] request, long timeoutNanos, boolean resumes) {
         boolean lasts = descriptor.getType() != MethodDescriptor.MethodType.UNARY;
         if (reads) {
-            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos, resumes && lasts,
-                    timeoutNanos == Long.MAX_VALUE ? watched(request, application, resumes) : null);
+            return new AgentEvent.Called(call, Repetition.READS, 0, timeoutNanos, false);
         }
         long claimant = 0;
         Request.Builder id = Request.newBuilder();
@@ -111,26 +115,31 @@ final class ForwardedMethod {
                 resumes && lasts);
     }
 
-    /**
-     * Only watches of values share calls, because a lock, an election or a group can change without a new
-     * revision. They must belong to one application, because messages contain the keys of its sessions.
-     */
-    private AgentEvent.@Nullable Watched watched(byte[] request, long application, boolean resumes) {
-        if (!watchesValues || request.length > WATCH_BYTES_MAX) {
-            return null;
-        }
+    /** Sends a request, and reports its answers to the core. */
+    MemberRequest<byte[]> send(CoreDriver driver, Link link, long number, @Nullable Deadline deadline,
+            long application, byte[] request) {
+        var sending = new MemberRequest<>(driver, number, link, descriptor, deadline,
+                (source, answer) -> driver.happened(new AgentEvent.Answered(number,
+                        new MemberRequest.Message(answer, source), isGrant(answer), progress(answer))));
+        sending.start(SessionKeyFilter.headers(application), request);
+        sending.halfClose();
+        return sending;
+    }
+
+    /** If the answer has opened a session, notes that it belongs to this application. */
+    void noteSession(byte[] answer, SessionKeyFilter application) {
         try {
-            WatchValuesRequest watch = WatchValuesRequest.parseFrom(request);
-            String rest = watch.toBuilder().clearStartRevision().build().toByteString()
-                    .toString(StandardCharsets.ISO_8859_1);
-            return new AgentEvent.Watched(application + " " + resumes + " " + rest, watch.getStartRevision());
+            if (opensSession) {
+                CreateSessionResponse opened = CreateSessionResponse.parseFrom(answer);
+                application.opened(opened.getSessionNumber(), opened.getSessionId());
+            }
         } catch (InvalidProtocolBufferException e) {
-            return null; // the member reports the error with its details
+            // The client cannot read it either.
         }
     }
 
     /** Null unless the method watches values. */
-    AgentEvent.@Nullable Progress progress(byte[] answer) {
+    private AgentEvent.@Nullable Progress progress(byte[] answer) {
         if (!watchesValues) {
             return null;
         }
@@ -138,7 +147,7 @@ final class ForwardedMethod {
         return new AgentEvent.Progress(summary.revision(), summary.isBookmark());
     }
 
-    boolean isGrant(byte[] answer) {
+    private boolean isGrant(byte[] answer) {
         try {
             return acquires && AcquireLockResponse.parseFrom(answer).getAcquired()
                     || campaigns && CampaignResponse.parseFrom(answer).hasElected();

@@ -155,7 +155,7 @@ final class Forwarding {
                 app = new UnaryAnswer(call, () -> ended.complete(true));
             } else {
                 var feed = new Feed<>(out, backlog, () -> ended.complete(true));
-                app = new StreamAnswers(call, feed, method.summaries(), copies);
+                app = new StreamAnswers(call, feed, method.summaries(), copies, application.get());
             }
             var forwarded = new ForwardedCall(driver, app, method, application.get(), resumes);
             Uncaught.then(ended, over -> forwarded.onCancel());

@@ -4,6 +4,7 @@ import com.google.rpc.ErrorInfo;
 import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.Opaque;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.node.rpc.Errors;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -14,7 +15,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,24 +31,32 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         }
     }
 
+    /** An answer that is passed on without decoding. */
+    @SuppressWarnings("ArrayRecordComponent") // messages are never compared
+    record Message(byte[] bytes, MemberRequest<byte[]> source) implements Opaque {}
+
     private final CoreDriver driver;
     private final long number;
     private final Link link;
-    private final Consumer<R> answers;
+    private final BiConsumer<MemberRequest<R>, R> answers;
     private final ClientCall<byte[], R> call;
     private final boolean unary;
+    private final boolean campaigns;
     private boolean sent;
     private boolean isCancelled;
     private String whyLost = "the agent has changed to another member";
 
     /** @param answers receives the first answer, and one more after each {@link #readOn} */
     MemberRequest(CoreDriver driver, long number, Link link, MethodDescriptor<byte[], R> method,
-            @Nullable Deadline deadline, Consumer<R> answers) {
+            @Nullable Deadline deadline, BiConsumer<MemberRequest<R>, R> answers) {
         this.driver = driver;
         this.number = number;
         this.link = link;
         this.answers = answers;
         this.unary = method.getType() == MethodType.UNARY;
+        this.campaigns =
+                method.getFullMethodName()
+                        .equals(ElectionServiceGrpc.getCampaignMethod().getFullMethodName());
         this.call = link.newCall(method,
                 CallOptions.DEFAULT.withDeadline(deadline).withStreamTracerFactory(new Tracers()));
     }
@@ -90,7 +99,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
 
     @Override
     public void onMessage(R answer) {
-        answers.accept(answer);
+        answers.accept(this, answer);
     }
 
     @Override
@@ -120,7 +129,7 @@ final class MemberRequest<R> extends ClientCall.Listener<R> {
         return switch (info.getReason()) {
             case "SESSION_EXPIRED", "SESSION_NOT_FOUND" -> Ending.SESSION_GONE;
             case "PERMISSION_DENIED" -> Ending.DENIED;
-            case "DRAINING" -> Ending.NOT_SENT;
+            case "DRAINING" -> campaigns ? Ending.INTERRUPTED : Ending.NOT_SENT;
             case "REVISION_MISMATCH", "LOCK_KIND_MISMATCH", "LOCK_MODE_MISMATCH", "LOCK_NOT_HELD",
                     "FENCING_TOKEN_STALE", "FENCING_TOKEN_UNKNOWN", "NOT_LEADER", "CANDIDATE_NOT_FOUND" ->
                     Ending.REFUSED;

@@ -31,7 +31,7 @@ final class SessionRequests {
     static MemberRequest<?> readGeneration(CoreDriver driver, Link link, AgentEffect.ReadGeneration read) {
         var request = new MemberRequest<>(driver, read.request(), link,
                 sendingBytes(SessionServiceGrpc.getGetSessionMethod()), null,
-                answer -> driver.happened(new AgentEvent.GenerationRead(
+                (_, answer) -> driver.happened(new AgentEvent.GenerationRead(
                         read.request(), answer.getSession().getAttachGeneration())));
         request.start(new Metadata(),
                 GetSessionRequest.newBuilder().setSessionId(read.session()).build().toByteArray());
@@ -41,7 +41,7 @@ final class SessionRequests {
 
     static MemberRequest<?> attach(CoreDriver driver, Link link, AgentEffect.AttachSession attach) {
         var request = new MemberRequest<>(driver, attach.request(), link,
-                sendingBytes(SessionServiceGrpc.getAttachSessionMethod()), null, response -> {
+                sendingBytes(SessionServiceGrpc.getAttachSessionMethod()), null, (_, response) -> {
                     SessionMessage message = message(response);
                     if (message != null) {
                         driver.happened(

@@ -1,6 +1,7 @@
 package dev.synod.node.agent;
 
 import dev.synod.node.rpc.Feed;
+import dev.synod.node.rpc.SessionKeyFilter;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -40,13 +41,16 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
     private final Feed<byte[]> feed;
     private final Summaries summaries;
     private final Copies copies;
+    private final SessionKeyFilter application;
 
     /** Passes messages to {@code feed}, which writes to {@code call}. */
-    StreamAnswers(ServerCall<byte[], byte[]> call, Feed<byte[]> feed, Summaries summaries, Copies copies) {
+    StreamAnswers(ServerCall<byte[], byte[]> call, Feed<byte[]> feed, Summaries summaries, Copies copies,
+            SessionKeyFilter application) {
         super(call);
         this.feed = feed;
         this.summaries = summaries;
         this.copies = copies;
+        this.application = application;
     }
 
     @Override
@@ -63,7 +67,8 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
         if (summary.isBookmark()) {
             feed.addIfIdle(message, summary.revision());
         } else {
-            feed.add(copies.shared(message, summary.revision()), summary.events(), summary.revision());
+            feed.add(copies.shared(summaries.shownTo(application, message), summary.revision()),
+                    summary.events(), summary.revision());
         }
     }
 

@@ -292,7 +292,7 @@ final class CallAdmission {
             List<OpenCall<?, ?>> present = List.copyOf(open);
             for (OpenCall<?, ?> call : present) {
                 if (call.kind().isWatch()) {
-                    call.giveUp(Errors.draining());
+                    call.giveUp(call.kind() == CallKind.WATCH ? Errors.draining() : Errors.campaignDrained());
                 }
             }
             checkDrained(present.stream().filter(call -> !call.kind().mayLast()).toList(), hasSessions);

@@ -209,6 +209,11 @@ public final class Connection {
                 .mapToLong(Session::number).findFirst().orElse(0);
     }
 
+    /** Whether the id of an attached session is only its number. */
+    boolean hasSessionWithoutKey() {
+        return sessions.values().stream().anyMatch(session -> session.id() == session.number());
+    }
+
     /** Whether a session is attached over this connection, or was. */
     boolean hadSessions() {
         return !sessions.isEmpty() || !former.isEmpty();
@@ -316,12 +321,16 @@ public final class Connection {
     }
 
     public void remove(Session session) {
-        if (!sessions.remove(session.number(), session)) {
-            return;
+        if (sessions.remove(session.number(), session)) {
+            remember(session.number(), session.application(), session.id());
         }
+    }
+
+    /** Lets {@link #idOf} find a session that is not attached, until many later ones have replaced it. */
+    void remember(long session, long application, long id) {
         if (former.size() == FORMER_MAX) {
             former.remove();
         }
-        former.add(new Former(session.number(), session.application(), session.id()));
+        former.add(new Former(session, application, id));
     }
 }

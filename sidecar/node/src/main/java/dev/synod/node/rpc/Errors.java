@@ -278,6 +278,14 @@ public final class Errors {
                 .retryable().raise();
     }
 
+    /** The sidecar is about to stop, and ends a campaign whose candidate may stand. */
+    static StatusRuntimeException campaignDrained() {
+        return new Problem(new Row(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_DRAINING), """
+                this sidecar is stopping, and the candidate may still stand; repeat the campaign at another \
+                sidecar, or resign""")
+                .with("maybe_applied", "true").retryable().raise();
+    }
+
     static StatusRuntimeException podIsCopy() {
         return new Problem(new Row(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_POD_IS_COPY),
                 PodStanding.OF_COPY).retryable().raise();

@@ -14,7 +14,8 @@ import java.util.Set;
  * The client that receives an answer. Answers contain the keys of the client's own sessions, so that it
  * recognizes them, and the numbers of all other sessions. The client's own sessions are those that are
  * attached over its connection. An agent has one connection for many applications, and identifies the
- * application in a header of each call.
+ * application in a header of each call. Only into the messages of watches does the agent put the keys itself,
+ * so that applications can share them.
  */
 public final class SessionKeyFilter {
     private static final Metadata.Key<String> APPLICATION =
@@ -90,6 +91,24 @@ public final class SessionKeyFilter {
     }
 
     /**
+     * The number with which an agent identifies the watches of this client to members. It is negative if
+     * their messages may be shared: no session has such a number, so members show no keys, but still tell the
+     * clients apart in their limits. That needs an agent that knows the keys, which it does not if the client
+     * has attached a session by its number.
+     */
+    public long nameInWatches() {
+        if (name() == MANY) {
+            return MANY;
+        }
+        return connection.hasSessionWithoutKey() ? name() : MANY - name();
+    }
+
+    /** Notes at an agent that this client has opened a session, whose stream is yet to come. */
+    public void opened(long session, long id) {
+        connection.remember(session, application, id);
+    }
+
+    /**
      * Changes the number. An agent keeps the number of an application that reconnects, because members use it
      * to recognize the sessions of the application.
      */
@@ -123,7 +142,7 @@ public final class SessionKeyFilter {
     }
 
     /** Whether one of these sessions belongs to this client. */
-    boolean hasAnyOf(Set<Long> sessions) {
+    public boolean hasAnyOf(Set<Long> sessions) {
         if (connection.hadSessions()) {
             for (long session : sessions) {
                 if (own(session) != 0) {

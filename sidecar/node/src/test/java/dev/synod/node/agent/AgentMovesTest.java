@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CampaignRequest;
+import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.CreateSessionResponse;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionState;
@@ -199,6 +202,22 @@ class AgentMovesTest {
         grant(second.acquiring(), 6);
 
         assertThat(asked.next().getFencingToken()).isEqualTo(6);
+    }
+
+    /** A member of release 0.10.0 does not say that itself. */
+    @Test
+    void aCampaignThatAStoppingMemberEndsMayHaveBeenApplied() {
+        first.becomeReady();
+        var campaign = new Received<CampaignResponse>();
+        ElectionServiceGrpc.newStub(channel).campaign(CampaignRequest.getDefaultInstance(), campaign);
+        StreamObserver<CampaignResponse> call = first.campaigning();
+        call.onNext(CampaignResponse.newBuilder()
+                .setQueued(CampaignResponse.Queued.getDefaultInstance()).build());
+        campaign.next();
+
+        call.onError(Errors.draining());
+
+        assertThat(Shown.of(campaign.error()).metadata()).containsEntry("maybe_applied", "true");
     }
 
     // Moves.

@@ -4,6 +4,9 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CampaignRequest;
+import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.GetSessionResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
@@ -36,6 +39,7 @@ final class ScriptedMember implements AutoCloseable {
     private final BlockingQueue<Watch> watches = new LinkedBlockingQueue<>();
     private final BlockingQueue<Attaching> attaching = new LinkedBlockingQueue<>();
     private final BlockingQueue<StreamObserver<AcquireLockResponse>> acquiring = new LinkedBlockingQueue<>();
+    private final BlockingQueue<StreamObserver<CampaignResponse>> campaigning = new LinkedBlockingQueue<>();
     private final Server server;
     private volatile CompletableFuture<Boolean> answersChecks = CompletableFuture.completedFuture(true);
     private ServingStatus standing = ServingStatus.UNKNOWN;
@@ -49,7 +53,7 @@ final class ScriptedMember implements AutoCloseable {
                     .channelFactory(Sockets.of(group)::newServer)
                     .permitKeepAliveTime(1, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
-                    .addService(health()).addService(sessions()).addService(locks())
+                    .addService(health()).addService(sessions()).addService(locks()).addService(elections())
                     .addService(new FixedRoster())
                     .build().start();
         } catch (IOException e) {
@@ -102,6 +106,11 @@ final class ScriptedMember implements AutoCloseable {
     /** The next call that acquires a lock. */
     StreamObserver<AcquireLockResponse> acquiring() {
         return next(acquiring);
+    }
+
+    /** The next campaign. */
+    StreamObserver<CampaignResponse> campaigning() {
+        return next(campaigning);
     }
 
     @Override
@@ -160,6 +169,15 @@ final class ScriptedMember implements AutoCloseable {
             @Override
             public void acquireLock(AcquireLockRequest request, StreamObserver<AcquireLockResponse> out) {
                 acquiring.add(out);
+            }
+        };
+    }
+
+    private ElectionServiceGrpc.ElectionServiceImplBase elections() {
+        return new ElectionServiceGrpc.ElectionServiceImplBase() {
+            @Override
+            public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> out) {
+                campaigning.add(out);
             }
         };
     }

@@ -54,14 +54,18 @@ final class SharedLinkTest {
         ManagedChannel application = served.connect();
         List<Received<WatchValuesResponse>> watches = new ArrayList<>();
         for (int i = 0; i < number; i++) {
-            var watch = new Received<WatchValuesResponse>(false);
-            ValueServiceGrpc.newStub(application).watchValues(WatchValuesRequest.newBuilder()
-                    .setRange(KeyRange.newBuilder().setKey(keys.apply(i))).build(), watch);
-            watch.read(1);
-            watch.next();
-            watches.add(watch);
+            watches.add(paused(application, KeyRange.newBuilder().setKey(keys.apply(i))));
         }
         return watches;
+    }
+
+    private static Received<WatchValuesResponse> paused(ManagedChannel application, KeyRange.Builder range) {
+        var watch = new Received<WatchValuesResponse>(false);
+        ValueServiceGrpc.newStub(application)
+                .watchValues(WatchValuesRequest.newBuilder().setRange(range).build(), watch);
+        watch.read(1);
+        watch.next();
+        return watch;
     }
 
     private List<Long> put(int times) {
@@ -85,21 +89,13 @@ final class SharedLinkTest {
         await().until(() -> served.coordinator.watches() == 0);
     }
 
-    /** Each of them gets the keys of its own sessions. */
-    @Test
-    void twoConnectionsShareNoWatch() {
-        paused(2);
-        paused(2);
-
-        put(1);
-
-        await().until(() -> served.coordinator.watches() == 2);
-    }
-
     @Test
     void equalMessagesOfPausedWatchesWaitOnceAndNoneIsLost() {
-        List<Received<WatchValuesResponse>> watches =
-                Stream.generate(() -> paused(1).getFirst()).limit(20).toList();
+        List<Received<WatchValuesResponse>> watches = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            watches.add(paused(served.connect(), KeyRange.newBuilder()
+                    .setBounds(KeyRange.Bounds.newBuilder().setEnd("d" + i)))); // so they share no call
+        }
 
         List<Long> revisions = put(30); // 30 MB in all, and 8 MiB are allowed
 
@@ -147,7 +143,8 @@ final class SharedLinkTest {
             for (int i = 0; i < CallLimits.DEFAULT.sessionsMax(); i++) {
                 sessions.createSession(CreateSessionRequest.getDefaultInstance());
             }
-            paused(CallLimits.DEFAULT.watchesMax(), i -> "config-" + i);
+            String prefix = "config-" + application + "-";
+            paused(CallLimits.DEFAULT.watchesMax(), i -> prefix + i);
         }
 
         assertThat(served.coordinator.watches()).isEqualTo(2 * CallLimits.DEFAULT.watchesMax());
@@ -175,6 +172,28 @@ final class SharedLinkTest {
 
         assertThat(waiting.subList(atOnce, waiting.size()))
                 .allSatisfy(put -> assertThat(put.next().getRevision()).isPositive());
+    }
+
+    @Test
+    void largeRequestsAreRefusedWhileTooManyWaitForTheMemberAndAcceptedAfterwards() {
+        served.coordinator.fallSilent();
+        int firstWindowBytes = 16 << 10;
+        var large = PutValueRequest.newBuilder().setKey("a").setValue(VALUE).build();
+        int admitted = CallLimits.DEFAULT.turnBytesMax() / VALUE.size()
+                + CallLimits.DEFAULT.requestBytesMax() / firstWindowBytes;
+        var values = ValueServiceGrpc.newStub(served.channel).withDeadlineAfter(2, TimeUnit.MINUTES);
+        List<Received<PutValueResponse>> writes =
+                Stream.generate(Received<PutValueResponse>::new).limit(2L * admitted).toList();
+        writes.forEach(write -> values.putValue(large, write));
+
+        Shown refused = Shown.of(writes.getLast().error());
+
+        assertThat(refused.reason()).isEqualTo("OVERLOADED");
+        assertThat(refused.metadata()).doesNotContainKey("maybe_applied");
+        writes.forEach(Received::cancel);
+        await().until(() -> served.loop().submit(served.sidecar.common()::openCalls).get() == 0);
+        served.coordinator.speakAgain();
+        assertThat(served.values().putValue(large).getRevision()).isPositive();
     }
 
     @Test

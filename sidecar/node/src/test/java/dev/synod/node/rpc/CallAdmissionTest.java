@@ -7,8 +7,11 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Empty;
 import dev.synod.coordination.v1.AcquireLockRequest;
+import dev.synod.coordination.v1.CampaignRequest;
+import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
+import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
@@ -218,6 +221,21 @@ class CallAdmissionTest {
         assertThat(Shown.of(watch.error()).reason()).isEqualTo("DRAINING");
         assertThat(served.coordinator.watches()).isZero();
         await().until(drained::isDone);
+    }
+
+    @Test
+    void aCampaignThatEndsWhenTheSidecarDrainsMayHaveBeenApplied() {
+        var campaign = new Received<CampaignResponse>();
+        ElectionServiceGrpc.newStub(served.channel).campaign(CampaignRequest.newBuilder()
+                .setSessionId(served.session("pod-1").id()).setName("boss").setCandidateId("one").build(),
+                campaign);
+        campaign.next();
+
+        var _ = drain();
+
+        Shown shown = Shown.of(campaign.error());
+        assertThat(shown.reason()).isEqualTo("DRAINING");
+        assertThat(shown.metadata()).containsEntry("maybe_applied", "true");
     }
 
     @Test

@@ -182,7 +182,8 @@ final class AgentLinks {
                 }
                 case Frame.Answer f -> events.accept(new AgentEvent.Answered(f.id(), f, f.isGrant()));
                 case Frame.View f -> events.accept(new AgentEvent.Answered(f.id(), f, false));
-                case Frame.KeyChange f -> events.accept(new AgentEvent.Answered(f.id(), f, false));
+                case Frame.KeyChange f -> events.accept(new AgentEvent.Answered(f.id(), f, false,
+                        new AgentEvent.Progress(f.revision(), f.isBookmark())));
                 case Frame.End f -> ended(f);
                 case Frame.Closed f -> close();
                 default -> throw new IllegalArgumentException("an agent received " + frame);

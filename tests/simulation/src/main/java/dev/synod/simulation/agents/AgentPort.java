@@ -30,6 +30,14 @@ final class AgentPort {
 
     void drain() {
         isDraining = true;
+        member.run(() -> {
+            member.interruptWatches();
+            send(watchers);
+        });
+    }
+
+    boolean isDraining() {
+        return isDraining;
     }
 
     /** @param now empty for none */

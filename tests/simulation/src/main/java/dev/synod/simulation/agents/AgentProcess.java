@@ -27,6 +27,8 @@ final class AgentProcess implements Sidecar {
     static final String ENDS_SESSION = "agent ends a session";
     static final String GRANTS = "agent reports a grant";
     static final String ADMITS_EFFECT = "agent adds maybe_applied";
+    static final String SHARES = "agent shares a change";
+    static final String CONTINUES = "agent continues a watch";
 
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long PATIENCE_NANOS = 1_500 * MILLISECOND_NANOS;
@@ -40,6 +42,7 @@ final class AgentProcess implements Sidecar {
     private final AgentCore core;
     private final TreeMap<Long, Served> served = new TreeMap<>();
     private final AgentLinks links;
+    private Frame.@Nullable KeyChange lastChange;
     private long lastNumber;
     private long timerNanos = Long.MAX_VALUE;
 
@@ -94,6 +97,12 @@ final class AgentProcess implements Sidecar {
                 Served forwarded = Objects.requireNonNull(served.get(e.call()));
                 links.begin(e.request(), Objects.requireNonNull(forwarded.call).withId(e.request()));
             }
+            case AgentEffect.ContinueWatch e -> {
+                pods.count(CONTINUES);
+                links.begin(e.request(), e.watch() instanceof Frame.WatchKey f
+                        ? new Frame.WatchKey(e.request(), f.key(), e.startRevision(), f.hasRareBookmarks())
+                        : ((Frame.Forwarded) e.watch()).withId(e.request()));
+            }
             case AgentEffect.SendHeartbeat e ->
                     links.send(e.request(), new Frame.Heartbeat(e.request(), e.sequence()));
             case AgentEffect.EndSession e -> {
@@ -111,7 +120,12 @@ final class AgentProcess implements Sidecar {
             }
             case AgentEffect.Answer(long call, Frame.KeyChange changed) -> {
                 Served watch = Objects.requireNonNull(served.get(call));
-                watch.client.socket.send(new Frame.KeyChange(watch.id, changed.change(), changed.revision()));
+                if (changed.equals(lastChange) && !changed.events().isEmpty()) {
+                    pods.count(SHARES);
+                }
+                lastChange = changed;
+                watch.client.socket.send(new Frame.KeyChange(watch.id, changed.events(), changed.revision(),
+                        changed.isBookmark()));
             }
             case AgentEffect.Answer e ->
                     answer(Objects.requireNonNull(served.get(e.call())), (Frame.Answer) e.answer());
@@ -200,8 +214,9 @@ final class AgentProcess implements Sidecar {
                                 ? Repetition.REMEMBERED
                                 : Repetition.HARMFUL,
                         claimant(f.command()), Long.MAX_VALUE, isResumable(f)));
-                case Frame.WatchGroup f -> watch(f.id(), f);
-                case Frame.WatchKey f -> watch(f.id(), f);
+                case Frame.WatchGroup f -> watch(f.id(), f, null);
+                case Frame.WatchKey f -> watch(f.id(), f, new AgentEvent.History(
+                        f.key() + " " + f.hasRareBookmarks(), f.startRevision(), f.hasRareBookmarks()));
                 case Frame.Goodbye f -> leave(f.id(), true);
                 case Frame.Cancel f -> leave(f.id(), false);
                 case Frame.Closed f -> List.copyOf(numbers.keySet())
@@ -210,8 +225,9 @@ final class AgentProcess implements Sidecar {
             }
         }
 
-        void watch(long id, Frame.Forwarded request) {
-            happened(new AgentEvent.Called(serve(id, request), Repetition.READS, 0, Long.MAX_VALUE, true));
+        void watch(long id, Frame.Forwarded request, AgentEvent.@Nullable History history) {
+            happened(new AgentEvent.Called(serve(id, request), Repetition.READS, 0, Long.MAX_VALUE, true,
+                    new AgentEvent.Watched(request, history)));
         }
 
         long serve(long id, Frame.@Nullable Forwarded call) {

@@ -35,6 +35,7 @@ public final class AgentsSubject implements Subject {
     private @Nullable Pods pods;
     private @Nullable GroupPods group;
     private @Nullable HoldPods holds;
+    private @Nullable Watchers watchers;
 
     public AgentsSubject(Theme theme) {
         this.theme = theme;
@@ -86,6 +87,9 @@ public final class AgentsSubject implements Subject {
     public void begin(Outside outside) {
         pods = new Pods(outside, promises, theme);
         pods.begin();
+        if (theme == Theme.ALL_FAULTS || theme == Theme.REACH) {
+            watchers = new Watchers(pods, promises);
+        }
         if (theme == Theme.HOLDS) {
             holds = new HoldPods(pods, promises);
             holds.begin();
@@ -104,6 +108,10 @@ public final class AgentsSubject implements Subject {
     public @Nullable String unfinished() {
         if (holds != null) {
             return holds.unfinished();
+        }
+        String behind = watchers == null ? null : watchers.unfinished();
+        if (behind != null) {
+            return behind;
         }
         return group == null ? promises.remainingGrant() : group.unfinished();
     }
@@ -149,7 +157,7 @@ public final class AgentsSubject implements Subject {
     public List<String> effects() {
         if (theme == Theme.REACH) {
             List<String> effects = new ArrayList<>(ReachFaults.EPISODES);
-            effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES));
+            effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES, AgentProcess.CONTINUES));
             return effects;
         }
         if (theme == Theme.HOLDS) {
@@ -168,7 +176,8 @@ public final class AgentsSubject implements Subject {
         effects.addAll(List.of(AgentProcess.READS_GENERATION, AgentProcess.ENDS_SESSION, AgentProcess.GRANTS,
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
                 PromiseOracle.DENIED, Application.GIVES_UP, JobWorker.STARTS, JobWorker.GIVES_BACK,
-                JobWorker.TRIGGERED, JobWorker.SIGNALLED, JobWorker.REPEATS));
+                JobWorker.TRIGGERED, JobWorker.SIGNALLED, JobWorker.REPEATS, AgentProcess.SHARES,
+                AgentProcess.CONTINUES));
         effects.addAll(Worker.effects());
         return effects;
     }

@@ -7,10 +7,11 @@ import dev.synod.agent.SessionMessage;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
-import dev.synod.claim.KeyClaim;
 import dev.synod.group.GroupView;
 import dev.synod.state.Command;
 import dev.synod.state.Reply;
+import dev.synod.state.StateEvent;
+import java.util.List;
 
 /** The native API as values, between any client and its sidecar. The client chooses the ids. */
 sealed interface Frame {
@@ -39,7 +40,7 @@ sealed interface Frame {
     record ReadGeneration(long id, long session) implements Frame {}
 
     /** A request that an agent passes on to its member. */
-    sealed interface Forwarded extends Frame {
+    sealed interface Forwarded extends Frame, Opaque {
         /** How long it may wait for other clients. */
         long waitNanos();
 
@@ -66,7 +67,12 @@ sealed interface Frame {
         }
     }
 
-    record WatchKey(long id, String key, long afterRevision) implements Forwarded {
+    /**
+     * A watch of values.
+     *
+     * @param hasRareBookmarks whether it gets only the bookmark at the end of its history
+     */
+    record WatchKey(long id, String key, long startRevision, boolean hasRareBookmarks) implements Forwarded {
         @Override
         public long waitNanos() {
             return Claim.UNLIMITED;
@@ -74,7 +80,7 @@ sealed interface Frame {
 
         @Override
         public WatchKey withId(long other) {
-            return new WatchKey(other, key, afterRevision);
+            return new WatchKey(other, key, startRevision, hasRareBookmarks);
         }
     }
 
@@ -97,8 +103,13 @@ sealed interface Frame {
     /** A message of the watch of a group. */
     record View(long id, GroupView view) implements Frame, Opaque {}
 
-    /** A message of the watch of a key, with its first change and its last revision. */
-    record KeyChange(long id, KeyClaim.Change change, long revision) implements Frame, Opaque {}
+    /** A message of the watch of a key. Only the first one and bookmarks have no events. */
+    record KeyChange(long id, List<StateEvent> events, long revision, boolean isBookmark)
+            implements Frame, Opaque {
+        boolean isFirst() {
+            return events.isEmpty() && !isBookmark;
+        }
+    }
 
     /** The end of a call or a stream. The error has no meaning if it was completed. */
     record End(long id, Ending ending, CallError error) implements Frame, Opaque {

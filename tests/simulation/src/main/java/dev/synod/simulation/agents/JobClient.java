@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /** Makes the calls of the production {@link JobClaim} in the session of an {@link Application}. */
 abstract class JobClient implements JobOwner {
     private static final long EPOCH_MILLIS = 1_900_000_000_000L;
-    private static final long FROM_NOW = -1;
     private static final Operation READ = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
     private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
 
@@ -103,10 +102,10 @@ abstract class JobClient implements JobOwner {
 
     @Override
     public Runnable watch(JobWatches.Events events) {
-        return application.call(new Frame.WatchKey(0, JobOracle.KEY, FROM_NOW), frame -> {
-            if (frame instanceof Frame.KeyChange change && change.revision() == 0) {
+        return application.call(new Frame.WatchKey(0, JobOracle.KEY, 0, true), frame -> {
+            if (frame instanceof Frame.KeyChange change && change.isFirst()) {
                 events.started();
-            } else if (frame instanceof Frame.KeyChange change) {
+            } else if (frame instanceof Frame.KeyChange change && !change.isBookmark()) {
                 events.changed(storedName(), change.revision());
             } else if (frame instanceof Frame.End) {
                 events.ended();

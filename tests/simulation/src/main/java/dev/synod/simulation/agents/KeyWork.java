@@ -11,6 +11,7 @@ import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
 import dev.synod.state.Outcome;
 import dev.synod.state.Request;
+import dev.synod.state.StateEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;
@@ -96,13 +97,22 @@ final class KeyWork implements HoldWork, KeyClaim.Owner {
 
     @Override
     public Runnable watch(long afterRevision, Consumer<KeyClaim.Change> heard, Consumer<CallError> failed) {
-        return session.call(new Frame.WatchKey(0, key, afterRevision), frame -> {
+        return session.call(new Frame.WatchKey(0, key, afterRevision + 1, true), frame -> {
             if (frame instanceof Frame.KeyChange changed) {
-                heard.accept(changed.change());
+                heard.accept(firstOf(changed.events()));
             } else if (frame instanceof Frame.End end) {
                 failed.accept(end.error());
             }
         });
+    }
+
+    private static KeyClaim.Change firstOf(List<StateEvent> events) {
+        if (events.isEmpty()) {
+            return KeyClaim.Change.NONE;
+        }
+        return events.getFirst() instanceof StateEvent.ValuePut
+                ? KeyClaim.Change.REPLACED
+                : KeyClaim.Change.DELETED;
     }
 
     /** The model has no reads of values, so a transaction reads. */

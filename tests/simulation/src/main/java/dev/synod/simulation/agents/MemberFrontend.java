@@ -3,7 +3,6 @@ package dev.synod.simulation.agents;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.SessionMessage;
 import dev.synod.claim.CallError;
-import dev.synod.claim.KeyClaim;
 import dev.synod.group.GroupReader;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
@@ -26,7 +25,6 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
 import dev.synod.state.Session;
-import dev.synod.state.StateEvent;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -45,6 +43,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
     private final TreeMap<Long, Stream> bySession = new TreeMap<>();
     private final TreeMap<Long, Consumer<ClaimNotice>> campaigns = new TreeMap<>();
     private final TreeMap<Long, Consumer<WatchNotice>> watches = new TreeMap<>();
+    private final TreeMap<Long, Runnable> interruptions = new TreeMap<>();
     private final QuietClients quiet;
     private final AgentPort port;
     private int index = -1;
@@ -198,13 +197,10 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         return new CallError(code, reason, Objects.toString(failed.cause(), ""), failed.maybeApplied(), null);
     }
 
-    private static KeyClaim.Change firstChange(WatchNotice notice) {
-        if (!(notice instanceof WatchNotice.Changes changes) || changes.events().isEmpty()) {
-            return KeyClaim.Change.NONE;
-        }
-        return changes.events().getFirst() instanceof StateEvent.ValuePut
-                ? KeyClaim.Change.REPLACED
-                : KeyClaim.Change.DELETED;
+    /** Ends all watches, as a member does when it begins to stop. */
+    void interruptWatches() {
+        List.copyOf(interruptions.values()).forEach(Runnable::run);
+        interruptions.clear();
     }
 
     /** One connection. */
@@ -233,12 +229,12 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                         answer -> read(f, answer));
                 case Frame.Call f when JobClient.isRead(f.command()) -> callAfterRead(f);
                 case Frame.Call f -> call(f);
-                case Frame.WatchGroup f ->
-                        watch(f.id(), new WatchTarget.OfGroup(f.name()), _ -> show(f));
-                case Frame.WatchKey f -> watch(f.id(),
-                        new WatchTarget.Values(KeyRange.of(f.key()), f.afterRevision() + 1),
-                        notice -> socket.send(new Frame.KeyChange(f.id(), firstChange(notice),
-                                notice instanceof WatchNotice.Changes changes ? changes.revision() : 0)));
+                case Frame.WatchGroup f -> watch(f.id(), new WatchTarget.OfGroup(f.name()), notice -> {
+                    if (!(notice instanceof WatchNotice.Bookmark)) {
+                        show(f);
+                    }
+                });
+                case Frame.WatchKey f -> watchKey(f);
                 case Frame.Cancel f -> cancel(f.id());
                 case Frame.Closed f -> {
                     List.copyOf(streams.values())
@@ -279,21 +275,47 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         }
 
         void watch(long call, WatchTarget target, Consumer<WatchNotice> report) {
-            if (process.member() == null) {
-                socket.send(new Frame.End(call, Ending.FAILED, false));
+            if (process.member() == null || port.isDraining()) {
+                socket.send(new Frame.End(call, port.isDraining() ? Ending.NOT_SENT : Ending.FAILED, false));
                 return;
             }
             long id = process.newId();
+            interruptions.put(id, () -> {
+                if (claims.containsKey(call)) {
+                    cancel(call);
+                    socket.send(new Frame.End(call, Ending.NOT_SENT, false));
+                }
+            });
             claims.put(call, new MemberEvent.Cancel(id));
             watches.put(id, notice -> {
                 if (notice instanceof WatchNotice.Ended ended) {
                     claims.remove(call);
                     socket.send(error(call, new Answer.Failed(ended.reason(), false, null, 0)));
-                } else if (!(notice instanceof WatchNotice.Bookmark)) {
+                } else {
                     report.accept(notice);
                 }
             });
             process.happened(new MemberEvent.Watch(id, target));
+        }
+
+        void watchKey(Frame.WatchKey request) {
+            long call = request.id();
+            boolean[] awaitsBookmark = {request.startRevision() > 0};
+            watch(call, new WatchTarget.Values(KeyRange.of(request.key()), request.startRevision()),
+                    notice -> {
+                        switch (notice) {
+                            case WatchNotice.Started n ->
+                                    socket.send(new Frame.KeyChange(call, List.of(), n.revision(), false));
+                            case WatchNotice.Changes n ->
+                                    socket.send(new Frame.KeyChange(call, n.events(), n.revision(), false));
+                            case WatchNotice.Bookmark n when awaitsBookmark[0]
+                                    || !request.hasRareBookmarks() -> {
+                                awaitsBookmark[0] = false;
+                                socket.send(new Frame.KeyChange(call, List.of(), n.revision(), true));
+                            }
+                            default -> {}
+                        }
+                    });
         }
 
         void show(Frame.WatchGroup request) {

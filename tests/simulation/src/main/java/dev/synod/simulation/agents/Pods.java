@@ -25,6 +25,8 @@ final class Pods {
         CONNECTION_HANGS,
         CONNECTION_HANGS_ONE_WAY,
         LINK_PASSES_ONLY_OLD_STREAMS,
+        /** A member begins to stop, and is back a little later. */
+        MEMBER_DRAINS,
         AGENT_PAUSED,
         AGENT_KILLED,
         /** An agent loses its member, and its applications move at about the same time. */
@@ -230,6 +232,11 @@ final class Pods {
         return socket;
     }
 
+    /** A connection that no fault strikes, and that does not notice the end of its agent. */
+    Socket connectReliably(Host client, AgentProcess agent) {
+        return Socket.connect(outside, ++lastNumber, client, agent, true);
+    }
+
     /** Sends a command to any member, without a session, and ignores the answer. */
     void send(Pod client, Command command) {
         Sidecar member = anyMember();
@@ -286,6 +293,7 @@ final class Pods {
             }
             case CONNECTION_HANGS_ONE_WAY -> socket.hang(nanos);
             case LINK_PASSES_ONLY_OLD_STREAMS -> agent.links().block(random().chance(0.5));
+            case MEMBER_DRAINS -> drain(nanos / MILLISECOND_NANOS);
             case AGENT_PAUSED -> agent.host().pause(nanos);
             case AGENT_KILLED -> replace(agent);
             case AGENT_ABANDONED -> abandon(agent.host());
@@ -297,6 +305,13 @@ final class Pods {
             }
             case APPLICATION_DENIED -> application.deny();
             case APPLICATION_TRIES_ANOTHER -> application.pod().after(0, application::move);
+        }
+    }
+
+    private void drain(long millis) {
+        if (anyMember() instanceof MemberFrontend member) {
+            member.port().drain();
+            after(millis, () -> member.port().moveTo(member.port().address()));
         }
     }
 

@@ -60,7 +60,7 @@ final class PromiseOracle implements Oracle {
 
     /** Passes the events of the chosen log to another oracle. */
     void onEvent(Consumer<StateEvent> receiver) {
-        listener = receiver;
+        listener = listener.andThen(receiver);
     }
 
     JobOracle job() {
