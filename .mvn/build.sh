@@ -47,6 +47,7 @@ with_progress() {
 sources_of() (
     folders=("$tree"/{sidecar,clients/java,clients/pom.xml})
     [[ $1 == sidecar/* ]] || folders+=("$tree"/{crds,operator,clients/testkit,tests/simulation,tests/harness} "$tree/$1")
+    [[ $1 != bench ]] || folders+=("$tree/tests/floods")
     shift
     cd / || return # find wants to come back, and the caller's folder may be closed to this user
     find "$tree/pom.xml" "${folders[@]}" -name target -prune -o \

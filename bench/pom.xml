@@ -24,6 +24,12 @@
             <groupId>dev.synod</groupId>
             <artifactId>synod-launcher</artifactId>
         </dependency>
+        <!-- Simulates thousands of agents. -->
+        <dependency>
+            <groupId>dev.synod</groupId>
+            <artifactId>synod-floods</artifactId>
+            <version>${project.version}</version>
+        </dependency>
         <!-- The client that applications use. -->
         <dependency>
             <groupId>dev.synod</groupId>

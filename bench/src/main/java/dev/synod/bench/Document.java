@@ -12,6 +12,7 @@ enum Document {
     COLD("<!-- summary: bench/run --cold --write-docs -->\n"),
     LEASE("<!-- summary: bench/run --lease --write-docs -->\n"),
     GROUPS("<!-- summary: bench/run --groups --write-docs -->\n"),
+    FLEET("<!-- summary: bench/run --fleet --write-docs -->\n"),
     SLOW("<!-- summary: bench/run --slow --write-docs -->\n");
 
     static final String END = "<!-- end of figures -->\n";

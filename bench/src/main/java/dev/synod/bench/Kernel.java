@@ -24,6 +24,11 @@ final class Kernel {
         return number(PROC.resolve(process.pid() + "/io"), "write_bytes:");
     }
 
+    /** The bytes that a process has read from sockets and files. */
+    static long readBytes(ProcessHandle process) throws IOException {
+        return number(PROC.resolve(process.pid() + "/io"), "rchar:");
+    }
+
     static double residentMib(ProcessHandle process) throws IOException {
         return number(PROC.resolve(process.pid() + "/status"), "VmRSS:") / 1024.0;
     }

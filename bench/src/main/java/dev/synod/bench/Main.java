@@ -57,6 +57,9 @@ public final class Main {
             SlowDisk probe = new SlowDisk(Path.of(arguments[3]), work.resolve("probe"));
             return new CloudBenchmark(systems, options, terminal).run(machine, probe, work);
         }
+        if (!options.fleet().isEmpty()) {
+            return new FleetBenchmark(systems, options, terminal).run(machine);
+        }
         if (!options.slowScenarios().isEmpty()) {
             return new SlowBenchmark(systems, options, terminal).run(machine);
         }

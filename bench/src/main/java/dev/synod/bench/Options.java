@@ -21,6 +21,7 @@ import picocli.CommandLine.ParseResult;
  *
  * @param slowScenarios the scenarios of {@code --slow}, which replace the others
  * @param cloud whether the load of {@code --cloud} replaces the scenarios
+ * @param fleet the numbers of clients of {@code --fleet}, which replace the scenarios
  * @param seconds the time for each load in each round
  * @param longSeconds the time for each load with a fixed rate, and for each slow scenario
  * @param faults how often the leader of Synod is killed and stopped
@@ -34,10 +35,10 @@ import picocli.CommandLine.ParseResult;
  * @param docs the page whose results are replaced
  */
 record Options(
-        Set<Scenario> scenarios, Set<Slowness> slowScenarios, boolean cloud, Set<String> systems, int rounds,
-        int seconds, int longSeconds, int faults, int warmUpSeconds, int members, boolean tls, boolean rules,
-        boolean optimizingCompiler, boolean uncached, Optional<Path> json, Optional<Path> html,
-        Optional<Path> against, Optional<Path> docs) {
+        Set<Scenario> scenarios, Set<Slowness> slowScenarios, boolean cloud, List<Integer> fleet,
+        Set<String> systems, int rounds, int seconds, int longSeconds, int faults, int warmUpSeconds,
+        int members, boolean tls, boolean rules, boolean optimizingCompiler, boolean uncached,
+        Optional<Path> json, Optional<Path> html, Optional<Path> against, Optional<Path> docs) {
     /** All systems, in the order of the report. */
     static final List<String> SYSTEMS = List.of("synod", "etcd", "zookeeper");
 
@@ -50,6 +51,10 @@ record Options(
             List.of("--slow", "--scenario", "--system", "--seconds", "--against", "--docs");
     private static final List<String> WITH_CLOUD = List.of("--cloud", "--system", "--rounds", "--seconds",
             "--warm-up", "--quick", "--optimizing-compiler", "--against", "--docs");
+    private static final List<String> WITH_FLEET = List.of("--fleet", "--agents", "--system", "--seconds",
+            "--optimizing-compiler", "--against", "--docs");
+    private static final List<Integer> FLEETS = List.of(FleetReport.NO_CROWD, 3_000, 6_000, 10_000);
+    private static final int FLEET_MOST = 15_000;
     private static final int WARM_UP_SECONDS = 25;
     private static final int QUICK_SECONDS = 1;
     private static final int MOST = 1_000;
@@ -65,6 +70,8 @@ record Options(
         @Option(names = "--quick") boolean quick;
         @Option(names = "--slow") boolean slow;
         @Option(names = "--cloud") boolean cloud;
+        @Option(names = "--fleet") boolean fleet;
+        @Option(names = "--agents", split = ",") List<Integer> agents = new ArrayList<>();
         @Option(names = "--uncached") boolean uncached;
         @Option(names = "--cold") boolean cold;
         @Option(names = "--faults") Optional<String> faults = Optional.empty();
@@ -85,6 +92,7 @@ record Options(
                     .setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
             checkMode(parsed, WITH_SLOW);
             checkMode(parsed, WITH_CLOUD);
+            checkMode(parsed, WITH_FLEET);
         } catch (ParameterException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -103,12 +111,11 @@ record Options(
         if (given.cold) {
             Stream.of(Scenario.values()).filter(Scenario::isCold).forEach(it -> given.scenarios.add(it.id));
         }
-        Set<Scenario> scenarios =
-                given.slow || given.cloud ? Set.of() : scenarios(given.scenarios, members, quick);
-        int longSeconds =
-                given.slow || given.cloud ? SLOW_SECONDS : areCold(scenarios) ? COLD_SECONDS : LONG_SECONDS;
+        boolean hasMode = given.slow || given.cloud || given.fleet;
+        Set<Scenario> scenarios = hasMode ? Set.of() : scenarios(given.scenarios, members, quick);
+        int longSeconds = hasMode ? SLOW_SECONDS : areCold(scenarios) ? COLD_SECONDS : LONG_SECONDS;
         return new Options(scenarios,
-                given.slow ? slowScenarios(given.scenarios) : Set.of(), given.cloud,
+                given.slow ? slowScenarios(given.scenarios) : Set.of(), given.cloud, fleet(given),
                 new LinkedHashSet<>(systems.isEmpty() ? SYSTEMS : systems),
                 rounds, seconds.orElse(SECONDS), seconds.orElse(longSeconds), faults, warmUp, members,
                 !given.noTls, given.rules, given.optimizingCompiler, given.uncached,
@@ -123,6 +130,16 @@ record Options(
             throw new UsageException("%s takes only %s and --write-docs".formatted(allowed.getFirst(),
                     String.join(", ", allowed.subList(1, allowed.size() - 1))));
         }
+    }
+
+    private static List<Integer> fleet(Given given) {
+        if (given.agents.isEmpty()) {
+            return given.fleet ? FLEETS : List.of();
+        }
+        if (!given.fleet || given.agents.stream().anyMatch(count -> count < 0 || count > FLEET_MOST)) {
+            throw new UsageException("--agents needs --fleet, and takes numbers from 0 to " + FLEET_MOST);
+        }
+        return given.agents.stream().distinct().toList();
     }
 
     /** Whether all scenarios are those of {@code --cold}. */

@@ -20,6 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** Creates clusters of the systems that are measured. Their members end with this process. */
 final class Systems {
     private static final int ZOOKEEPER_PORT = 13_181;
+    private static final int AGENTS_DEFAULT = 2_048;
+    private static final int SPARE_AGENTS_PART = 20;
 
     private interface Creation {
         Cluster with(List<List<String>> prefixes) throws IOException;
@@ -49,7 +51,9 @@ final class Systems {
         this.synod = synod;
         this.etcd = etcd;
         this.slowDisk = slowDisk;
-        network = options.cloud() ? Network.DISTANT : Network.LOOPBACK;
+        network = options.cloud()
+                ? Network.DISTANT
+                : options.fleet().isEmpty() ? Network.LOOPBACK : Network.ENCRYPTED;
         credentials = options.tls() ? Certificate.make(work) : new Credentials.None();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> created.forEach(Cluster::close)));
     }
@@ -63,24 +67,36 @@ final class Systems {
      * @param slowDisks whether the syncs of the members can be delayed
      */
     List<Cluster> create(String name, int stateMib, boolean slowDisks) throws Exception {
+        return createWith(name, stateMib == 0 ? List.of() : List.of("SYNOD_STATE_SIZE=" + stateMib + "MiB"),
+                slowDisks);
+    }
+
+    /** Like {@link #create}, with members of Synod that hold these agents also after one has failed. */
+    List<Cluster> createForAgents(String name, int agents) throws Exception {
+        int ofMember = Math.ceilDiv(agents + agents / SPARE_AGENTS_PART, options.members() - 1);
+        return createWith(name, List.of("SYNOD_MAX_AGENTS=" + Math.max(ofMember, AGENTS_DEFAULT)), false);
+    }
+
+    /** @param variables the environment of Synod's members */
+    private List<Cluster> createWith(String name, List<String> variables, boolean slowDisks) throws Exception {
         Path folder = work.resolve(name);
         List<Cluster> clusters = new ArrayList<>();
         if (options.systems().contains("synod")) {
-            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), 0, stateMib, slowDisks));
+            clusters.add(synod(Report.SYNOD, synod, folder.resolve("synod"), 0, variables, slowDisks));
         }
         if (options.against().isPresent()) {
             clusters.add(synod(Report.OTHER_BUILD, options.against().get(), folder.resolve("other"), 1,
-                    stateMib, slowDisks));
+                    variables, slowDisks));
         }
         if (options.rules()) {
-            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, stateMib, slowDisks));
+            clusters.add(synod(Report.WITH_RULES, synod, folder.resolve("rules"), 2, variables, slowDisks));
         }
         if (options.optimizingCompiler()) {
             clusters.add(
-                    synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, stateMib, slowDisks));
+                    synod(Report.OPTIMIZING, synod, folder.resolve("optimizing"), 3, variables, slowDisks));
         }
         if (options.uncached()) {
-            clusters.add(synod(Report.UNCACHED, synod, folder.resolve("uncached"), 4, stateMib, slowDisks));
+            clusters.add(synod(Report.UNCACHED, synod, folder.resolve("uncached"), 4, variables, slowDisks));
         }
         if (options.systems().contains("etcd")) {
             clusters.add(onDisks(folder.resolve("etcd"), slowDisks,
@@ -96,12 +112,12 @@ final class Systems {
         return clusters;
     }
 
-    private Cluster synod(String name, Path home, Path folder, int number, int stateMib, boolean slowDisks)
-            throws Exception {
+    private Cluster synod(String name, Path home, Path folder, int number, List<String> variables,
+            boolean slowDisks) throws Exception {
         boolean rules = name.equals(Report.WITH_RULES);
         int port = rules ? 0 : zooKeeperPort(options, number);
         var settings = new SynodCluster.Settings(credentials, rules, name.equals(Report.OPTIMIZING),
-                name.equals(Report.UNCACHED), port, stateMib, network);
+                name.equals(Report.UNCACHED), port, variables, network);
         return onDisks(folder, slowDisks,
                 prefixes -> new SynodCluster(name, home, folder, prefixes, settings));
     }

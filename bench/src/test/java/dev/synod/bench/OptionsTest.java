@@ -57,6 +57,16 @@ final class OptionsTest {
     }
 
     @Test
+    void aFleetReplacesTheScenarios() {
+        assertThat(Options.parse(List.of("--fleet")).fleet()).containsExactly(0, 3_000, 6_000, 10_000);
+        Options options = Options.parse(List.of("--fleet", "--agents", "500,0"));
+        assertThat(options.fleet()).containsExactly(500, 0);
+        assertThat(options.scenarios()).isEmpty();
+        refused("--agents needs --fleet", "--agents", "500");
+        refused("--fleet takes only --agents,", "--fleet", "--no-tls");
+    }
+
+    @Test
     void coldScenariosReplaceTheOthersAndLastLonger() {
         Options options = Options.parse(List.of("--cold"));
         assertThat(options.scenarios())

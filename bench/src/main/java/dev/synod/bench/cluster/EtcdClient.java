@@ -9,16 +9,18 @@ import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Uses the gRPC API of etcd without a client library. The few small messages are built from their field
  * numbers. {@code bench/load} has the client of etcd for Go.
  */
-final class EtcdClient implements Client {
+final class EtcdClient implements Client, Holder {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> PUT =
             method("etcdserverpb.KV/Put");
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> RANGE =
@@ -38,12 +40,15 @@ final class EtcdClient implements Client {
     private static final long CALL_SECONDS = 60;
 
     private final List<ManagedChannel> channels;
+    private final List<ManagedChannel> spares;
     private final EtcdLeases leases;
     private final long lease;
 
-    EtcdClient(List<ManagedChannel> channels) {
+    /** @param spares the members that renew its lease if its own one fails; they connect only then */
+    EtcdClient(List<ManagedChannel> channels, List<ManagedChannel> spares) {
         this.channels = channels;
-        leases = new EtcdLeases(channel());
+        this.spares = spares;
+        leases = new EtcdLeases(Stream.concat(Stream.of(channel()), spares.stream()).toList());
         lease = leases.grant();
     }
 
@@ -125,7 +130,12 @@ final class EtcdClient implements Client {
 
     @Override
     public SessionHealth worstHealth() {
-        return leases.hasLostOne() ? SessionHealth.LOST : SessionHealth.STEADY;
+        return leastGuarantee().isZero() ? SessionHealth.LOST : SessionHealth.STEADY;
+    }
+
+    @Override
+    public Duration leastGuarantee() {
+        return leases.leastGuarantee();
     }
 
     /** LockRequest: name 1, lease 2; LockResponse: key 2, which UnlockRequest takes as 1. */
@@ -176,5 +186,6 @@ final class EtcdClient implements Client {
     public void close() {
         leases.close();
         channels.forEach(ManagedChannel::shutdownNow);
+        spares.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -145,13 +145,21 @@ public final class EtcdCluster extends ProcessCluster {
     @Override
     public Client connect(int member) {
         return new EtcdClient(network.addresses(member, members(), CLIENT_PORT).stream()
-                .map(address -> Grpc.newChannelBuilder(address, security).build()).toList());
+                .map(address -> Grpc.newChannelBuilder(address, security).build()).toList(), List.of());
+    }
+
+    @Override
+    public Holder hold(String lock) {
+        List<ManagedChannel> channels = shuffledMembers().stream().map(this::channel).toList();
+        var client = new EtcdClient(channels.subList(0, 1), channels.subList(1, members()));
+        client.lock(lock);
+        return client;
     }
 
     @Override
     public AutoCloseable openSessions(int member, int count) {
         ManagedChannel channel = channel(member);
-        EtcdLeases leases = new EtcdLeases(channel);
+        EtcdLeases leases = new EtcdLeases(List.of(channel));
         for (int i = 0; i < count; i++) {
             leases.grant();
         }

@@ -6,17 +6,19 @@ import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The leases of one connection to etcd. Like the client libraries of etcd, it renews all of them over one
- * stream, each after a third of its time to live. It opens a failed stream again, and treats a lease as lost
- * after a time to live without a renewal.
+ * stream, each after a third of its time to live. It opens a failed stream again, at the next member if it
+ * knows several, and treats a lease as lost after a time to live without a renewal.
  */
 final class EtcdLeases implements AutoCloseable {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> GRANT =
@@ -24,22 +26,21 @@ final class EtcdLeases implements AutoCloseable {
     private static final MethodDescriptor<UnknownFieldSet, UnknownFieldSet> KEEP_ALIVE =
             EtcdClient.method("etcdserverpb.Lease/LeaseKeepAlive").toBuilder()
                     .setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
-    /** The same as the session timeout of the other systems. */
-    private static final long SECONDS = 10;
+    private static final long SECONDS = Renewals.TIMEOUT.toSeconds();
     private static final long REOPEN_MILLIS = 500;
     private static final ScheduledExecutorService TIMER = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("leases").daemon(true).factory());
 
-    private final Channel channel;
+    private final List<? extends Channel> members;
+    private final Renewals renewals = new Renewals();
+    private final AtomicInteger attempts = new AtomicInteger();
     private final List<Long> leases = new CopyOnWriteArrayList<>();
     private final ScheduledFuture<?> renewing;
     private volatile StreamObserver<UnknownFieldSet> stream;
-    private volatile long renewedNanos;
-    private volatile boolean lost;
 
-    EtcdLeases(Channel channel) {
-        this.channel = channel;
-        stream = open(channel);
+    EtcdLeases(List<? extends Channel> members) {
+        this.members = members;
+        stream = open(members.getFirst());
         long millis = TimeUnit.SECONDS.toMillis(SECONDS) / 3;
         renewing = TIMER.scheduleAtFixedRate(this::renew, millis, millis, TimeUnit.MILLISECONDS);
     }
@@ -51,8 +52,8 @@ final class EtcdLeases implements AutoCloseable {
 
     /** Creates a lease, which is renewed from now on. */
     long grant() {
-        long lease = grant(channel, SECONDS);
-        renewedNanos = System.nanoTime();
+        long lease = grant(members.getFirst(), SECONDS);
+        renewals.began();
         leases.add(lease);
         return lease;
     }
@@ -70,8 +71,9 @@ final class EtcdLeases implements AutoCloseable {
         leases.forEach(lease -> stream.onNext(EtcdClient.number(1, lease).build()));
     }
 
-    boolean hasLostOne() {
-        return lost || System.nanoTime() - renewedNanos > TimeUnit.SECONDS.toNanos(SECONDS);
+    /** See {@link Holder#leastGuarantee}. */
+    Duration leastGuarantee() {
+        return renewals.least();
     }
 
     /** Stops renewing the leases, which end after their time to live. */
@@ -84,8 +86,11 @@ final class EtcdLeases implements AutoCloseable {
     private final class Answers implements StreamObserver<UnknownFieldSet> {
         @Override
         public void onNext(UnknownFieldSet renewed) {
-            lost = hasLostOne() || !renewed.hasField(3);
-            renewedNanos = System.nanoTime();
+            if (renewed.hasField(3)) {
+                renewals.renewed();
+            } else {
+                renewals.lost();
+            }
         }
 
         @Override
@@ -95,7 +100,7 @@ final class EtcdLeases implements AutoCloseable {
 
         private void reopen() {
             if (!renewing.isCancelled()) {
-                stream = open(channel);
+                stream = open(members.get(attempts.incrementAndGet() % members.size()));
                 renew();
             }
         }

@@ -9,6 +9,8 @@ import java.util.stream.IntStream;
 public enum Network {
     /** Clients use no TLS. */
     LOOPBACK("127.0.0.1", "127.0.0.1"),
+    /** Clients use TLS as the members do. */
+    ENCRYPTED("127.0.0.1", "127.0.0.1"),
     /**
      * Each member has a zone of its own. The link between zones has a delay, and the benchmark must have
      * created it. Clients know all members, and use TLS as the members do.

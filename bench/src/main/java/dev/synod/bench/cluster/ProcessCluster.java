@@ -2,7 +2,9 @@ package dev.synod.bench.cluster;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** A system whose members form a cluster when they are started. */
 abstract class ProcessCluster implements Cluster {
@@ -12,6 +14,13 @@ abstract class ProcessCluster implements Cluster {
     @Override
     public int members() {
         return servers.size();
+    }
+
+    /** The numbers of the members, in the order in which one more client tries them. */
+    List<Integer> shuffledMembers() {
+        List<Integer> order = new ArrayList<>(IntStream.range(0, members()).boxed().toList());
+        Collections.shuffle(order);
+        return order;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.synod.client.Value;
 import dev.synod.client.ValueChange;
 import dev.synod.client.ValueListener;
 import dev.synod.launcher.Await;
+import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Credentials;
 import dev.synod.launcher.Distribution;
 import dev.synod.launcher.SidecarProcess;
@@ -54,14 +55,14 @@ public final class SynodCluster implements Cluster {
      * @param uncached whether the members start without their AOT cache
      * @param zooKeeperPort the port of the first member for clients of ZooKeeper, and the others have the
      *     next ones; 0 for none. An earlier release without such a port ignores it
-     * @param stateMib the size of the state; 0 for the default
+     * @param variables further settings of the members, as {@code NAME=VALUE}
      */
     public record Settings(
             Credentials credentials, boolean rules, boolean optimizingCompiler, boolean uncached,
-            int zooKeeperPort, int stateMib, Network network) {
+            int zooKeeperPort, List<String> variables, Network network) {
         /** The default settings, on loopback. */
         public Settings(Credentials credentials, int zooKeeperPort) {
-            this(credentials, false, false, false, zooKeeperPort, 0, Network.LOOPBACK);
+            this(credentials, false, false, false, zooKeeperPort, List.of(), Network.LOOPBACK);
         }
     }
 
@@ -107,9 +108,7 @@ public final class SynodCluster implements Cluster {
         if (settings.optimizingCompiler()) {
             flags.add("--optimizing-compiler=true");
         }
-        List<String> sized = settings.stateMib() > 0
-                ? List.of("env", "SYNOD_STATE_SIZE=" + settings.stateMib() + "MiB")
-                : List.of();
+        List<String> sized = Stream.concat(Stream.of("env"), settings.variables().stream()).toList();
         for (int i = 0; i < prefixes.size(); i++) {
             List<String> own = new ArrayList<>(flags);
             if (zooKeeperPort > 0) {
@@ -301,6 +300,11 @@ public final class SynodCluster implements Cluster {
     @Override
     public AutoCloseable openSessions(int member, int count) throws IOException {
         return new SynodSessions(members.get(member).endpoint(), tokenText(), count);
+    }
+
+    @Override
+    public Holder hold(String lock) throws Exception {
+        return new SynodHolder(members, (Certificate) credentials, lock);
     }
 
     @Override

@@ -2,10 +2,14 @@ package dev.synod.bench.cluster;
 
 import dev.synod.launcher.Certificate;
 import dev.synod.launcher.Credentials;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import javax.net.SocketFactory;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
@@ -21,6 +25,8 @@ public final class ZooKeeperCluster extends ProcessCluster {
 
     private final Network network;
     private final Credentials ofClients;
+    private final SocketFactory sockets;
+    private final int firstPort;
 
     /**
      * Does not start the members yet.
@@ -33,6 +39,11 @@ public final class ZooKeeperCluster extends ProcessCluster {
             throws IOException {
         this.network = network;
         ofClients = network.ofClients(credentials);
+        sockets = ofClients instanceof Certificate own
+                ? ((JdkSslContext) SslContextBuilder.forClient().sslProvider(SslProvider.JDK)
+                        .trustManager(own.certificate().toFile()).build()).context().getSocketFactory()
+                : SocketFactory.getDefault();
+        firstPort = ofClients instanceof Certificate ? TLS_PORT : CLIENT_PORT;
         int members = prefixes.size();
         for (int i = 0; i < members; i++) {
             Path folder = Files.createDirectories(work.resolve("member-" + i));
@@ -132,9 +143,14 @@ public final class ZooKeeperCluster extends ProcessCluster {
 
     @Override
     public Client connect(int member) throws Exception {
-        int port = ofClients instanceof Certificate ? TLS_PORT : CLIENT_PORT;
-        return new ZooKeeperClient(String.join(",", network.addresses(member, members(), port)), ofClients,
-                true);
+        return new ZooKeeperClient(String.join(",", network.addresses(member, members(), firstPort)),
+                ofClients, true);
+    }
+
+    @Override
+    public Holder hold(String lock) throws IOException {
+        return new ZooKeeperHolder(sockets,
+                shuffledMembers().stream().map(member -> firstPort + member).toList(), lock);
     }
 
     @Override

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 final class ZooKeeperSessions implements AutoCloseable {
     private static final int SESSION_MILLIS = 10_000;
     /** The client sends a ping one second before a third of the session timeout is over. */
-    private static final long PING_MILLIS = SESSION_MILLIS / 3 - 1_000;
+    static final long PING_MILLIS = SESSION_MILLIS / 3 - 1_000;
 
     private static final ScheduledExecutorService TIMER = Executors
             .newSingleThreadScheduledExecutor(Thread.ofPlatform().name("pings").daemon(true).factory());

@@ -39,7 +39,7 @@ public final class Floods {
      *
      * @param arguments the distribution, an empty working folder, the cgroups for {@link Members},
      *     {@code --agent} if an agent gets the floods, and names of floods, or none for all, or
-     *     {@code --agents N TTL [SECONDS]} for {@link ManyAgents} instead; or only {@code --list}
+     *     {@code --agents N SECONDS} for {@link ManyAgents} instead; or only {@code --list}
      */
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 1 && arguments[0].equals("--list")) {
@@ -53,10 +53,9 @@ public final class Floods {
             var members = new Members(Distribution.in(arguments[0]), work, certificate, arguments[2], false,
                     STATE_MIB);
             Runtime.getRuntime().addShutdownHook(new Thread(members::close));
-            var agents = new ManyAgents(members, Duration.ofSeconds(Integer.parseInt(names.get(2))));
+            var agents = new ManyAgents(members);
             agents.start(Integer.parseInt(names.get(1)), certificate);
-            boolean stood =
-                    names.size() > 3 ? agents.rollOut(Integer.parseInt(names.get(3))) : agents.killLeader();
+            boolean stood = agents.rollOut(Integer.parseInt(names.get(2)));
             System.out.printf("%n%d passed, %d failed%n", stood ? 1 : 0, stood ? 0 : 1);
             System.exit(stood ? 0 : 1);
         }

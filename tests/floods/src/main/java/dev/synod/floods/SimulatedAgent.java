@@ -1,20 +1,39 @@
 package dev.synod.floods;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.util.Durations;
+import dev.synod.coordination.v1.AcquireLockRequest;
+import dev.synod.coordination.v1.AcquireLockResponse;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.CheckFencingTokenRequest;
+import dev.synod.coordination.v1.CheckFencingTokenResponse;
+import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
+import dev.synod.coordination.v1.Fence;
+import dev.synod.coordination.v1.FencingTokenState;
+import dev.synod.coordination.v1.KeyRange;
+import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.Request;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.coordination.v1.WatchValuesRequest;
+import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.launcher.Certificate;
+import dev.synod.launcher.SidecarProcess;
 import dev.synod.node.agent.Agent;
 import dev.synod.node.agent.AgentSettings;
+import dev.synod.node.core.HostPort;
+import dev.synod.node.core.StartException;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.LocalCall;
 import dev.synod.node.rpc.ServedApi;
+import dev.synod.node.tls.CertificateFiles;
 import dev.synod.node.tls.PeerSecurity;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -25,61 +44,93 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code of a real agent without its ports, and an application that only keeps a session. The application
- * calls the agent without a socket, so that one process can run thousands. Everything runs on the event loop
- * of the agent; other threads may read the results.
+ * The code of a real agent without its ports, and an application that holds one lock with the default TTL. The
+ * application calls the agent without a socket, so that one process can run thousands. Everything runs on the
+ * event loop of the agent; other threads may call the public methods.
  */
-final class IdleAgent {
+public final class SimulatedAgent implements AutoCloseable {
+    private static final Duration TTL = Duration.ofSeconds(10);
     private static final long HEARTBEAT_MILLIS = 1_000;
-    private static final long RETRY_MILLIS = 200;
+    private static final long RETRY_MILLIS = 50;
+    /** That of the Java client. */
+    private static final long BOOKMARK_SECONDS = 10;
 
     private final Agent agent;
     private final EventLoop loop;
-    private final Duration ttl;
+    private final String lock;
+    private final CompletableFuture<Long> token = new CompletableFuture<>();
+    private @Nullable Future<?> heartbeats;
     private long sequence;
-    private volatile long attachedNanos;
     private volatile long guaranteedUntilNanos;
     private volatile long leastGuaranteeNanos = Long.MAX_VALUE;
-    private volatile boolean hasSession;
     private volatile @Nullable String loss;
 
-    /** @param security its own, because agents cannot resume each other's TLS sessions */
-    IdleAgent(AgentSettings members, PeerSecurity security, EventLoop loop, Duration ttl) {
-        this.agent = new Agent(ApiSettings.of("floods", "agent", null), members, security::client, loop);
+    /** Starts an agent of these members. It has its own TLS sessions, as a real one has. */
+    public SimulatedAgent(List<SidecarProcess> members, Certificate certificate, EventLoop loop, String lock)
+            throws StartException {
+        var addresses = new AgentSettings(members.stream()
+                .map(member -> Objects.requireNonNull(HostPort.parse(member.peerAddress())).unresolved())
+                .toList());
+        PeerSecurity security = PeerSecurity.of(
+                new CertificateFiles(certificate.certificate(), certificate.key(), certificate.certificate()));
+        this.agent = new Agent(ApiSettings.of("floods", "agent", null), addresses, security::client, loop);
         this.loop = loop;
-        this.ttl = ttl;
+        this.lock = lock;
         createLater();
     }
 
-    boolean hasSession() {
-        return hasSession;
-    }
-
-    /** When the session was last attached to a member. */
-    long attachedNanos() {
-        return attachedNanos;
+    /** Completes with the fencing token when the application holds its lock. */
+    public Future<Long> held() {
+        return token;
     }
 
     /** Whether the cluster has renewed the session after this time. */
     boolean isRenewedAfter(long nanos) {
-        return guaranteedUntilNanos - ttl.toNanos() - nanos > 0;
+        return guaranteedUntilNanos - TTL.toNanos() - nanos > 0;
     }
 
     /** The shortest time for which the session was still guaranteed. */
-    long leastGuaranteeNanos() {
-        return leastGuaranteeNanos;
+    public long leastGuaranteeNanos() {
+        return Math.clamp(guaranteedUntilNanos - System.nanoTime(), 0, leastGuaranteeNanos);
     }
 
-    /** Why the application could no longer rely on its session; null if it always could. */
-    @Nullable
-    String loss() {
-        return loss;
+    /** Why the application could no longer rely on its lock; null if it always could. */
+    public @Nullable String loss() {
+        return loss == null && token.isDone() && leastGuaranteeNanos() == 0 ? "JEOPARDY" : loss;
+    }
+
+    /** Runs a task after each change of a value. The result completes when the watch has begun. */
+    public Future<Boolean> watch(String key, Runnable changed) {
+        var created = new CompletableFuture<Boolean>();
+        loop.execute(() -> start(ValueServiceGrpc.getWatchValuesMethod(), WatchValuesResponse.parser(),
+                message -> {
+                    created.complete(true);
+                    if (message.hasChanges()) {
+                        changed.run();
+                    }
+                }, status -> created.completeExceptionally(status.asException()))
+                .sendLast(WatchValuesRequest.newBuilder().setRange(KeyRange.newBuilder().setKey(key))
+                        .setBookmarkInterval(Durations.fromSeconds(BOOKMARK_SECONDS)).build()));
+        return created;
+    }
+
+    @Override
+    public void close() {
+        loop.execute(() -> {
+            if (heartbeats != null) {
+                heartbeats.cancel(false);
+            }
+            agent.close();
+        });
     }
 
     private void createLater() {
@@ -91,7 +142,7 @@ final class IdleAgent {
                                 createLater();
                             }
                         }).sendLast(CreateSessionRequest.newBuilder()
-                                .setTtl(Durations.fromNanos(ttl.toNanos())).build());
+                                .setTtl(Durations.fromNanos(TTL.toNanos())).build());
             } else {
                 createLater();
             }
@@ -100,11 +151,11 @@ final class IdleAgent {
 
     private void attach(CreateSessionResponse created) {
         Call<?, ?> stream = start(SessionServiceGrpc.getAttachSessionMethod(), AttachSessionResponse.parser(),
-                this::receive, status -> lose(status.getCode().name()));
+                message -> receive(created.getSessionId(), message), status -> lose(status.getCode().name()));
         stream.send(AttachSessionRequest.newBuilder().setAttach(AttachSessionRequest.Attach.newBuilder()
                 .setSessionId(created.getSessionId()).setSecret(created.getSecret())).build());
-        loop.scheduleWithFixedDelay(() -> {
-            if (hasSession && loss == null) {
+        heartbeats = loop.scheduleWithFixedDelay(() -> {
+            if (guaranteedUntilNanos != 0 && loss == null) {
                 stream.send(AttachSessionRequest.newBuilder()
                         .setHeartbeat(AttachSessionRequest.Heartbeat.newBuilder().setSequence(++sequence))
                         .build());
@@ -112,27 +163,50 @@ final class IdleAgent {
         }, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void receive(AttachSessionResponse message) {
+    private void receive(long session, AttachSessionResponse message) {
         switch (message.getMessageCase()) {
             case ATTACHED -> {
-                attachedNanos = System.nanoTime();
+                if (guaranteedUntilNanos == 0) {
+                    acquire(session);
+                } else {
+                    token.thenAccept(this::check);
+                }
                 guaranteed(message.getAttached().getState(), message.getAttached().getGuaranteedFor());
-                hasSession = true;
             }
             case HEARTBEAT_REPLY -> guaranteed(message.getHeartbeatReply().getState(),
                     message.getHeartbeatReply().getGuaranteedFor());
             case STATE_CHANGE -> guaranteed(message.getStateChange().getState(),
                     message.getStateChange().getGuaranteedFor());
-            case CLAIM_LOST, REVOKED, DRAINING, MESSAGE_NOT_SET -> {}
+            case CLAIM_LOST, REVOKED -> lose(message.getMessageCase().name());
+            case DRAINING, MESSAGE_NOT_SET -> {}
         }
     }
 
+    private void acquire(long session) {
+        start(LockServiceGrpc.getAcquireLockMethod(), AcquireLockResponse.parser(),
+                answer -> token.complete(answer.getFencingToken()),
+                status -> token.completeExceptionally(status.asException()))
+                .sendLast(AcquireLockRequest.newBuilder().setSessionId(session).setName(lock).setOwnerId(lock)
+                        .setRequest(Request.newBuilder().setRequestId(1))
+                        .setWaitForever(Empty.getDefaultInstance()).build());
+    }
+
+    /** Clients check their tokens after each move of their session, because they may have missed a loss. */
+    private void check(long held) {
+        start(LockServiceGrpc.getCheckFencingTokenMethod(), CheckFencingTokenResponse.parser(), answer -> {
+            if (answer.getState() != FencingTokenState.FENCING_TOKEN_STATE_VALID) {
+                lose(answer.getState().name());
+            }
+        }, _ -> {}).sendLast(CheckFencingTokenRequest.newBuilder().setFence(
+                Fence.newBuilder().setKind(ClaimKind.CLAIM_KIND_LOCK).setName(lock).setFencingToken(held))
+                .build());
+    }
+
     private void guaranteed(SessionState state, com.google.protobuf.Duration time) {
-        long now = System.nanoTime();
-        if (hasSession) {
-            leastGuaranteeNanos = Math.clamp(guaranteedUntilNanos - now, 0, leastGuaranteeNanos);
+        if (guaranteedUntilNanos != 0) {
+            leastGuaranteeNanos = leastGuaranteeNanos();
         }
-        guaranteedUntilNanos = now + Durations.toNanos(time);
+        guaranteedUntilNanos = System.nanoTime() + Durations.toNanos(time);
         if (state != SessionState.SESSION_STATE_ACTIVE && state != SessionState.SESSION_STATE_SUSPENDED) {
             lose(state.name().replace("SESSION_STATE_", ""));
         }
