@@ -87,6 +87,11 @@ final class Attachments extends Part {
      * theirs.
      */
     private static final int SENT_MAX = 64;
+    /**
+     * For each session, the least time until a renewal that is not due yet. When a member fails, thousands of
+     * sessions arrive here one after the other, and each of them may ask for a renewal of all.
+     */
+    private static final long RENEWAL_SPACING_NANOS = 20_000;
 
     private final MemberContext context;
     private final Proposals proposals;
@@ -108,12 +113,14 @@ final class Attachments extends Part {
      * No session changes its status by itself before this time, so that a step does not look at all of them.
      */
     private long lookAtNanos = Long.MAX_VALUE;
-    private long intervalNanos = Long.MAX_VALUE;
     /** How far the time of day is ahead of the monotonic clock. */
     private long wallAheadNanos = Moment.UNKNOWN;
 
-    /** Whether a session may be over and not removed, so that a command does not look at all of them. */
-    private boolean someAreOver;
+    private long renewedAtNanos = Long.MIN_VALUE;
+    /** The number of attachments for each interval of renewals. */
+    private final TreeMap<Long, Integer> intervals = new TreeMap<>();
+    /** The attachments that are over, until they are removed. */
+    private final List<Attachment> over = new ArrayList<>();
 
     /** Number of requests on this member to attach a session whose outcome is not known yet, by session. */
     private final TreeMap<Long, Integer> attaching = new TreeMap<>();
@@ -222,12 +229,13 @@ final class Attachments extends Part {
         }
         if (before != null) {
             become(before, SessionStatus.MOVED);
+            remove(before);
         }
         departed.remove(reply.session());
         attachments.put(reply.session(), attachment);
-        setPace();
+        intervals.merge(attachment.guarantee.intervalNanos(), 1, Integer::sum);
         // On slow disks, the command has used up a part of the guarantee.
-        renewAtNanos = Math.min(renewAtNanos, sentAt.nanos() + intervalNanos);
+        renewBy(sentAt.nanos() + intervalNanos());
         become(attachment, statusNow(attachment));
         compare(attachment, context.state());
         removeOver();
@@ -242,11 +250,16 @@ final class Attachments extends Part {
     }
 
     private void depart(Attachment attachment) {
-        attachments.remove(attachment.session);
-        setPace();
+        remove(attachment);
         departed.put(attachment.session, new Departure(attachment.generation,
                 Deadlines.after(context.nowNanos(), attachment.ttlNanos)));
-        renewAtNanos = context.nowNanos();
+    }
+
+    private void remove(Attachment attachment) {
+        if (attachments.remove(attachment.session, attachment)) {
+            intervals.computeIfPresent(attachment.guarantee.intervalNanos(),
+                    (_, count) -> count == 1 ? null : count - 1);
+        }
     }
 
     @Override
@@ -344,24 +357,20 @@ final class Attachments extends Part {
     }
 
     private void removeOver() {
-        if (someAreOver && attachments.values().removeIf(Attachment::isOver)) {
-            setPace();
-        }
-        someAreOver = false;
+        over.forEach(this::remove);
+        over.clear();
     }
 
     // ---- renewing -----------------------------------------------------------------------------------------
 
     /** All sessions are renewed together, at the interval of the shortest TTL. */
-    private void setPace() {
-        long interval = context.options.renewalNanosMax();
-        for (Attachment attachment : attachments.values()) {
-            interval = Math.min(interval, attachment.guarantee.intervalNanos());
-        }
-        if (interval < intervalNanos) {
-            renewAtNanos = context.nowNanos();
-        }
-        intervalNanos = interval;
+    private long intervalNanos() {
+        return intervals.isEmpty() ? context.options.renewalNanosMax() : intervals.firstKey();
+    }
+
+    private void renewBy(long nanos) {
+        renewAtNanos = Math.min(renewAtNanos,
+                Math.max(nanos, renewedAtNanos + RENEWAL_SPACING_NANOS * attachments.size()));
     }
 
     /** The current moment. The time of day comes from {@link MemberEvent.WallClock}. */
@@ -390,7 +399,8 @@ final class Attachments extends Part {
         if (hasSessions() && (context.nowNanos() >= renewAtNanos || hasAnotherLeader())) {
             renewedWith = context.replica.leader();
             renewedInTerm = context.state().term();
-            renewAtNanos = context.nowNanos() + intervalNanos;
+            renewAtNanos = context.nowNanos() + intervalNanos();
+            renewedAtNanos = context.nowNanos();
             renew();
             departed.values().removeIf(departure -> departure.forgottenAtNanos <= context.nowNanos());
             tellDepartures();
@@ -405,12 +415,16 @@ final class Attachments extends Part {
 
     private void look() {
         lookAtNanos = Long.MAX_VALUE;
+        int known = departed.size();
         for (Attachment attachment : List.copyOf(attachments.values())) {
             if (attachment.leavesAtNanos <= context.nowNanos()) {
                 depart(attachment);
             } else {
                 become(attachment, statusNow(attachment));
             }
+        }
+        if (departed.size() > known) {
+            tellDepartures();
         }
     }
 
@@ -478,7 +492,9 @@ final class Attachments extends Part {
         boolean first = !attachment.told && attachments.get(attachment.session) == attachment;
         boolean changed = attachment.status != status || first;
         attachment.status = status;
-        someAreOver |= attachment.isOver();
+        if (changed && attachment.isOver()) {
+            over.add(attachment);
+        }
         lookAtNanos = Math.min(lookAtNanos, attachment.changesAtNanos());
         if (!changed) {
             return;

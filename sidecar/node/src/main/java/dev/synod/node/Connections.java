@@ -15,7 +15,7 @@ import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -41,7 +41,7 @@ final class Connections {
     private final String clients;
     private final int max;
     private final Consumer<Channel> prepare;
-    private final Set<Channel> open = new LinkedHashSet<>();
+    private final SequencedSet<Channel> open = new LinkedHashSet<>();
     private @Nullable PeerPlaces places;
     private long refused;
     private long warnedNanos = System.nanoTime() - WARNING_NANOS;
@@ -99,7 +99,7 @@ final class Connections {
     /** The open connection from an address; null if there is none. */
     @Nullable
     Channel from(SocketAddress client) {
-        for (Channel connection : open) {
+        for (Channel connection : open.reversed()) { // it is usually one of the newest among thousands
             if (client.equals(connection.remoteAddress())) {
                 return connection;
             }
