@@ -31,7 +31,7 @@ final class Heartbeats {
 
     /** Returns the sequence number of a heartbeat that is sent now. */
     long send(Moment now) {
-        dueNanos = now.nanos() + guarantee.intervalNanos();
+        dueNanos = Slots.nextNanos(now, guarantee.intervalNanos());
         unanswered.put(++sequence, now);
         if (unanswered.size() > UNANSWERED_MAX) {
             unanswered.pollFirstEntry();

@@ -195,7 +195,7 @@ final class Link {
     }
 
     private void beatLater() {
-        timer.set(agent.now().nanos() + agent.times().beatNanos());
+        timer.set(Slots.nextNanos(agent.now(), agent.times().beatNanos()));
     }
 
     void stop() {

@@ -22,6 +22,9 @@ public record LinkTimes(long beatNanos) {
     /** A link that only renews sessions is probed this rarely. */
     static final int IDLE_BEATS = 30;
 
+    /** More agents lengthen no wait, because the guarantees of sessions would end meanwhile. */
+    private static final int CROWD_MAX = 2_000;
+
     /** 8 s: a new link waits for the first reports of its member. */
     long openNanos() {
         return 8 * beatNanos;
@@ -40,6 +43,14 @@ public record LinkTimes(long beatNanos) {
     /** 2 s: the same if something listens, but has not answered. */
     long answerTurnNanos() {
         return 2 * beatNanos;
+    }
+
+    /**
+     * 1 ms for each agent of the previous member: by so much longer, members may take to answer after a
+     * failure. Agents that tried others meanwhile would only add to their work.
+     */
+    long crowdNanos(int agents) {
+        return Math.clamp(agents, 0, CROWD_MAX) * beatNanos / 1_000;
     }
 
     /** 50 ms: before the first round. It doubles with each one. */

@@ -76,7 +76,7 @@ final class Links {
             case LinkEvent.Resolved e -> resolved(e);
             case LinkEvent.Connected e -> {
                 if (trying != null && trying.number == e.link()) {
-                    turn.set(agent.now().nanos() + times.answerTurnNanos());
+                    turn.set(agent.now().nanos() + times.answerTurnNanos() + crowdNanos());
                 }
             }
             case LinkEvent.Reported e -> ifOpen(e.link(), link -> link.reported(e.ready()));
@@ -172,8 +172,13 @@ final class Links {
         book.memberLost();
         tried.addAll(book.all()); // they wait for the round
         reportUnusable(link);
-        nextRound.set(agent.afterAbout(link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos()));
+        nextRound.set(agent.afterAbout(
+                link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos() + crowdNanos() / 2));
         agent.linkChanged();
+    }
+
+    private long crowdNanos() {
+        return used == null ? 0 : times.crowdNanos(used.roster().agents());
     }
 
     private void beginRound() {

@@ -94,12 +94,6 @@ public final class Ports implements AutoCloseable {
     private static final int READ_BYTES_MAX = 16_384;
     /** Reads from the connection of a member or an agent before others are served. */
     private static final int PEER_READS = 64;
-    /**
-     * New connections of members and agents that wait to be accepted. Their TLS handshakes take less time
-     * than an agent waits, so that the member does not work for agents that have given up. The operating
-     * system of a further agent repeats its request.
-     */
-    private static final int PEER_BACKLOG = 128;
     private static final int ADMINISTRATORS_MAX = 64;
     /**
      * Connections allowed in addition to those that may have calls, so that the API can tell their clients
@@ -278,9 +272,11 @@ public final class Ports implements AutoCloseable {
     /**
      * Accepts one connection in each turn of the event loop. A TLS handshake takes milliseconds, and when a
      * member fails, its agents all connect at once: heartbeats and the election must not wait behind them.
+     * The others wait in the queue of the operating system. If that were full, they would lose seconds until
+     * they try again.
      */
     private static NettyServerBuilder oneByOne(NettyServerBuilder server) {
-        return server.withOption(ChannelOption.SO_BACKLOG, PEER_BACKLOG)
+        return server.withOption(ChannelOption.SO_BACKLOG, NetUtil.SOMAXCONN)
                 .withOption(ChannelOption.RECVBUF_ALLOCATOR,
                         new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(1));
     }
