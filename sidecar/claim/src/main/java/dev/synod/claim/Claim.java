@@ -1,6 +1,5 @@
 package dev.synod.claim;
 
-import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,8 +42,7 @@ public final class Claim {
     private final ClaimOwner owner;
     private final Backoff backoff = new Backoff();
     private final Refusals refusals;
-    /** The event that is being handled, and those that arrived meanwhile. */
-    private final ArrayDeque<Runnable> events = new ArrayDeque<>(2);
+    private final EventQueue events = new EventQueue(this::advance);
 
     // What the owner wants.
 
@@ -68,7 +66,6 @@ public final class Claim {
 
     private @Nullable Call call;
     private boolean isWithdrawing;
-    private boolean isStopped;
 
     private Claim(boolean isElection, ClaimSession session, ClaimOwner owner) {
         this.isElection = isElection;
@@ -142,7 +139,7 @@ public final class Claim {
     /** Stops a claim that is idle, or whose session ends. This releases nothing. */
     public void stop() {
         handle(() -> {
-            isStopped = true;
+            events.stop();
             endRequest();
             abandonCall();
         });
@@ -150,22 +147,8 @@ public final class Claim {
 
     // ---- the next call ------------------------------------------------------------------------------------
 
-    /** Handles one event at a time, because the owner and its calls may answer before they return. */
     private void handle(Runnable event) {
-        events.add(event);
-        if (events.size() > 1) {
-            return;
-        }
-        try {
-            for (; !events.isEmpty() && !isStopped; events.remove()) {
-                events.element().run();
-                if (!isStopped) {
-                    advance();
-                }
-            }
-        } finally {
-            events.clear();
-        }
+        events.handle(event);
     }
 
     private void advance() {
@@ -180,7 +163,7 @@ public final class Claim {
         if (step != null) {
             call = new Call(step);
             call.begin();
-        } else if (!isInUse && events.size() == 1) {
+        } else if (!isInUse && !events.hasWaiting()) {
             backoff.reset();
             owner.idle();
         }
@@ -367,7 +350,7 @@ public final class Claim {
         if (kind == CallError.Kind.ABSENT && !error.maybeApplied()) {
             withdrawn(step, 0);
         } else if (kind == CallError.Kind.DENIED || mayLast && !refusals.areRecent()) {
-            isStopped = true;
+            events.stop();
             endRequest();
             session.giveUp(error);
         } else {
@@ -512,7 +495,7 @@ public final class Claim {
         private void endRequestId() {
             long id = requestId;
             requestId = 0;
-            if (id != 0 && !isStopped) { // no further call of an ended session should start
+            if (id != 0 && !events.isStopped()) { // no further call of an ended session should start
                 session.window().end(id);
             }
         }

@@ -5,6 +5,7 @@ import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.EventQueue;
 import dev.synod.claim.RequestWindow;
 import dev.synod.claim.Standing;
 import dev.synod.job.JobOwner.Ending;
