@@ -6,12 +6,11 @@ import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.EventQueue;
-import dev.synod.claim.RequestWindow;
 import dev.synod.claim.Standing;
 import dev.synod.job.JobOwner.Ending;
 import dev.synod.job.JobOwner.Signal;
+import dev.synod.job.JobQueue.Purpose;
 import dev.synod.job.Run.Outcome;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  *   during its run, to notice a trigger, a resumption or a stop ({@link NextRead}).
  *   <li>If the record must change, it queues for the lock of the job. It also does so while another client
  *   runs, because the next holder of the lock must record a lost run.
- *   <li>With the lock it reads again, and stores the changes on the condition that the record and the lock
- *   are unchanged. Only then does it start the run. If none is due, it releases the lock and sleeps.
+ *   <li>With the lock it reads again, unless it has got the lock at once and its watch has seen no change. It
+ *   stores the changes on the condition that the record and the lock are unchanged. Only then does it start
+ *   the run. If none is due, it releases the lock and sleeps.
  *   <li>If its pod is not ready, or its last run has failed, it first waits without the lock ({@link
  *   Yield}). It starts the run only if the record has not changed by then, because no other replica has taken
  *   it. In a copy of a pod, it only reads.
@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobClaim {
     private static final long MILLISECOND_NANOS = 1_000_000;
+    /** A claim keeps its turn for this long while it waits for the lock, which another client may hold. */
+    private static final long GRANT_NANOS = 200 * MILLISECOND_NANOS;
 
     private enum Phase {
         /** Reads the record without the lock. */
@@ -64,12 +66,13 @@ public final class JobClaim {
     private final long begunMillis;
     private final Claim lock;
     private final NextRead nextRead;
+    private final JobQueue.Place place;
     private final Backoff backoff = new Backoff();
     private final EventQueue events = new EventQueue();
 
     private Phase phase = Phase.SLEEPING;
     /** The current calls or timer. */
-    private Step step = new Step();
+    private Step step;
     private boolean hasRead;
     private boolean jobExists;
     /** Since when the reads under the lock have failed; null while they succeed. */
@@ -101,8 +104,8 @@ public final class JobClaim {
      *
      * @param waitNanos how long to wait for a run, as in {@link Claim#request}
      */
-    public JobClaim(ClaimSession session, JobWatches watches, JobOwner owner, JobSettings settings,
-            String identity, long waitNanos) {
+    public JobClaim(ClaimSession session, JobWatches watches, JobQueue queue, JobOwner owner,
+            JobSettings settings, String identity, long waitNanos) {
         this.session = session;
         this.owner = owner;
         this.settings = settings;
@@ -110,6 +113,8 @@ public final class JobClaim {
         this.waitNanos = waitNanos;
         this.begunNanos = session.nowNanos();
         this.begunMillis = owner.nowMillis();
+        this.place = queue.place();
+        this.step = new Step(session, owner, events);
         this.lock = Claim.toLock(session, new LockEvents());
         this.nextRead = new NextRead(session, owner, watches, () -> handle(this::changed));
     }
@@ -141,7 +146,7 @@ public final class JobClaim {
                     nextRead.watch();
                     isPoll = !nextRead.isDue(nowMillis);
                     if (!isPoll || nextRead.needsPoll(jobs)) {
-                        enter(Phase.READING);
+                        enterInTurn(Phase.READING, isPoll ? Purpose.READ : Purpose.START);
                     } else {
                         nextRead.setAlarm();
                     }
@@ -166,7 +171,7 @@ public final class JobClaim {
             boolean isChecking = phase == Phase.READING && !hasRead;
             if (phase == Phase.RUNNING) {
                 durationMillis = (session.nowNanos() - startedNanos) / MILLISECOND_NANOS;
-                enter(Phase.UPDATING);
+                enterInTurn(Phase.UPDATING, Purpose.END);
             } else if (phase != Phase.UPDATING && !isChecking) {
                 enter(Phase.RELEASING);
             }
@@ -200,7 +205,8 @@ public final class JobClaim {
     public void stop() {
         phase = Phase.STOPPED;
         events.stop();
-        step.cancel.run(); // it keeps its request id, because no further call of the session should start
+        step.stop();
+        place.giveUp();
         cancelTimeLimit.run();
         nextRead.stop();
         lock.stop();
@@ -212,19 +218,47 @@ public final class JobClaim {
         events.handle(event);
     }
 
-    private void enter(Phase next) {
+    /** Returns false if the owner has ended the session. */
+    private boolean change(Phase next) {
         step.end();
         nextRead.clearAlarm();
-        if (phase == Phase.STOPPED) {
-            return; // the owner has ended the session
+        if (!place.hasRecord() || next != Phase.QUEUED && next != Phase.UPDATING) {
+            place.leave();
         }
-        step = new Step();
+        if (phase == Phase.STOPPED) {
+            return false;
+        }
+        step = new Step(session, owner, events);
         phase = next;
+        return true;
+    }
+
+    private void enterInTurn(Phase next, Purpose purpose) {
+        if (!change(next)) {
+            return;
+        }
+        Step waiting = step;
+        place.await(purpose, () -> waiting.handle(() -> {
+            if (purpose == Purpose.START && nextRead.isChanged()) {
+                enterInTurn(next, Purpose.READ); // probably another replica has started the run
+            } else {
+                step.begin(this::read);
+            }
+        }));
+    }
+
+    private void enter(Phase next) {
+        if (!change(next)) {
+            return;
+        }
         switch (next) {
-            case READING, UPDATING -> step.read();
+            case READING, UPDATING -> step.begin(this::read);
             case SLEEPING -> sleep();
             case YIELDING -> step.after(yieldNanos, () -> enter(Phase.READING));
-            case QUEUED -> lock.request(isLimited() ? Math.max(0, leftNanos()) : Claim.UNLIMITED);
+            case QUEUED -> {
+                step.after(GRANT_NANOS, place::leave);
+                lock.request(isLimited() ? Math.max(0, leftNanos()) : Claim.UNLIMITED);
+            }
             case RELEASING -> {
                 token = 0;
                 isUncertain = false;
@@ -261,6 +295,8 @@ public final class JobClaim {
     private void changed() {
         if (phase == Phase.SLEEPING) {
             nextRead.setAlarm();
+        } else if (phase == Phase.QUEUED && nextRead.isChanged()) {
+            place.leave();
         }
         checkRun();
     }
@@ -269,7 +305,7 @@ public final class JobClaim {
         if (phase == Phase.RUNNING && signal == null && !isPoll && nextRead.needsCheck()) {
             isPoll = true;
             enter(Phase.RUNNING);
-            step.read();
+            step.begin(this::read);
         }
     }
 
@@ -311,6 +347,17 @@ public final class JobClaim {
 
     // ---- the record ---------------------------------------------------------------------------------------
 
+    private void read() {
+        JobQueue.Read known = place.takeRecord();
+        if (known != null && !nextRead.isChanged()) {
+            decide(known.record(), known.revision()); // if the watch is late, the write fails
+            return;
+        }
+        long sentNanos = session.nowNanos();
+        nextRead.sent();
+        step.read(this::found, error -> readFailed(error, sentNanos));
+    }
+
     private void found(JobOwner.Value value) {
         JobRecord record =
                 value.revision() == 0 ? RestoredJobs.absent(value.text()) : JobRecord.parse(value.text());
@@ -319,12 +366,14 @@ public final class JobClaim {
         unreadableNanos = null;
         if (phase == Phase.RUNNING) {
             polled(record == null ? null : record.runningWith(token));
-            return;
-        }
-        if (record == null) {
+        } else if (record == null) {
             end(new Ending.Invalid());
-            return;
+        } else {
+            decide(record, value.revision());
         }
+    }
+
+    private void decide(JobRecord record, long revision) {
         jobExists = record.exists();
         long nowMillis = owner.nowMillis();
         var client = new JobRecord.Client(settings, identity, token, nowMillis,
@@ -342,22 +391,31 @@ public final class JobClaim {
                 outcome == null && !isUncertain && (token == 0 || record.runningWith(token) == null);
         // Without the lock, it cannot know whether a run in the record is lost.
         boolean wouldStart = wanted.isRunning() && (token != 0 || !record.isRunning());
-        boolean mayYield = hasNoRun && wouldStart && value.revision() != yieldedRevision;
+        boolean mayYield = hasNoRun && wouldStart && revision != yieldedRevision;
         long nanos = mayYield ? Yield.nanos(record, wanted, client, owner.standing(), session::random) : 0;
         if (canWait || wanted.equals(record) && !isUncertain
                 || hasNoRun && owner.standing() == Standing.COPY) {
             nextRead.plan(record, client, wanted.equals(record));
             current(record);
         } else if (nanos > 0) {
-            yieldedRevision = value.revision();
+            yieldedRevision = revision;
             yieldNanos = nanos;
             isYielding = token != 0;
             isPoll = false;
             enter(isYielding ? Phase.RELEASING : Phase.YIELDING);
         } else if (phase == Phase.READING) {
+            if (!record.isRunning() && nextRead.isCurrent()) {
+                place.keep(record, revision);
+            }
             enter(Phase.QUEUED);
         } else {
-            step.write(wanted, client, value.revision()); // the new revision also stops an earlier write
+            isUncertain = true;
+            step.write(wanted, revision, token, written -> {
+                isUncertain = false; // the new revision also stops an earlier write
+                nextRead.knows(written);
+                nextRead.plan(wanted, client, wanted.planned(client).equals(wanted));
+                current(wanted);
+            }, this::failed);
         }
     }
 
@@ -461,9 +519,9 @@ public final class JobClaim {
                 enter(Phase.RELEASING);
                 return;
             }
-            step.end();
-            step = new Step();
-            step.after(backoff.nanos(session.random()), () -> enter(phase));
+            if (change(phase)) {
+                step.after(backoff.nanos(session.random()), () -> enter(phase));
+            }
         }
     }
 
@@ -471,65 +529,6 @@ public final class JobClaim {
         if (!hasReportedDelay) {
             hasReportedDelay = true;
             owner.delayed(error);
-        }
-    }
-
-    /** A timer, or a read and the write after it. Their results are ignored when the step has ended. */
-    private final class Step {
-        private Runnable cancel = () -> {};
-        private long requestId;
-
-        /** The read has a request id too, which limits the number of records in the memory. */
-        void read() {
-            LongConsumer start = id -> session.execute(() -> handle(() -> {
-                if (step != this) {
-                    session.window().end(id);
-                    return;
-                }
-                requestId = id;
-                long sentNanos = session.nowNanos();
-                nextRead.sent();
-                cancel = owner.read(value -> ifCurrent(() -> found(value)),
-                        error -> ifCurrent(() -> readFailed(error, sentNanos)));
-            }));
-            cancel = () -> session.window().cancel(start);
-            session.window().begin(RequestWindow.Kind.SHORT, start);
-        }
-
-        void write(JobRecord record, JobRecord.Client client, long revision) {
-            isUncertain = true;
-            cancel = owner.write(
-                    new JobOwner.Write(record.text(), revision, token, requestId,
-                            session.window().ackedBelow(requestId)),
-                    written -> ifCurrent(() -> {
-                        isUncertain = false;
-                        nextRead.knows(written);
-                        nextRead.plan(record, client, record.planned(client).equals(record));
-                        current(record);
-                    }), this::fail);
-        }
-
-        void after(long nanos, Runnable task) {
-            cancel = session.schedule(nanos, () -> ifCurrent(task));
-        }
-
-        void end() {
-            cancel.run();
-            if (requestId != 0) {
-                session.window().end(requestId);
-            }
-        }
-
-        private void fail(CallError error) {
-            ifCurrent(() -> failed(error));
-        }
-
-        private void ifCurrent(Runnable result) {
-            handle(() -> {
-                if (step == this) {
-                    result.run();
-                }
-            });
         }
     }
 

@@ -108,6 +108,11 @@ final class NextRead {
         return changedRevision > knownRevision;
     }
 
+    /** Whether a working watch has reported no change of the known record. */
+    boolean isCurrent() {
+        return follower.isWatching() && !isChanged();
+    }
+
     /** Wakes the client of a sleeping claim after a change, and otherwise when its time comes. */
     void setAlarm() {
         clearAlarm();

@@ -1,7 +1,6 @@
 package dev.synod.job;
 
 import dev.synod.claim.Standing;
-import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -21,13 +20,18 @@ final class Yield {
     private Yield() {}
 
     /**
-     * How long after a planned time a client that waits for it begins. The time grows with its share of the
-     * recorded runs, so that the replica with the earliest clock or the nearest member does not get all.
+     * How long after a planned time a client that waits for it begins. Each of its recorded runs adds to the
+     * time, and counts twice as much as the run before it. So replicas take turns, they begin with different
+     * jobs, and the one with the earliest clock or the nearest member does not get all runs.
      */
     static long turnMillis(JobRecord record, JobRecord.Client client) {
-        List<Run> started = record.runs().stream().filter(run -> run.attempt() > 0).toList();
-        long own = started.stream().filter(run -> run.identity().equals(client.identity())).count();
-        return own == 0 || client.hasOwnScheduler() ? 0 : TURN_MILLIS_MAX * own / started.size();
+        double share = 0;
+        for (Run run : record.runs().reversed()) {
+            if (run.attempt() > 0) {
+                share = (share + (run.identity().equals(client.identity()) ? 1 : 0)) / 2;
+            }
+        }
+        return client.hasOwnScheduler() ? 0 : Math.round(TURN_MILLIS_MAX * share);
     }
 
     /**

@@ -98,7 +98,7 @@ final class JobClaimTest {
     @Test
     void anOutcomeWithoutAStartedRunGivesTheTimeBack() {
         Replica early = job.add(EACH_MINUTE).hold();
-        beginRun(7); // the write has been applied
+        beginRun(5); // the write has been applied
         assertThat(outcomes()).containsExactly(RUNNING);
 
         early.drop(SUCCEEDED);

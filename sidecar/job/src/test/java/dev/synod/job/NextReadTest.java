@@ -69,6 +69,18 @@ final class NextReadTest {
     }
 
     @Test
+    void replicasWithEqualClocksTakeTurns() {
+        List.of(add("@every 2s"), add("@every 2s"), add("@every 2s")).forEach(Replica::loop);
+
+        job.passMillis(60_100);
+
+        assertThat(job.starts).hasSize(30);
+        for (int i = 3; i <= job.starts.size(); i++) {
+            assertThat(job.starts.subList(i - 3, i)).extracting(Run::identity).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
     void aClientThatFreezesJustBeforeTheTimeClaimsNothing() {
         Replica frozen = add("@every 10s").loop();
         job.passMillis(9_999);

@@ -37,6 +37,8 @@ final class Replicas {
     @Nullable CallError readError;
     boolean hasQuorum = true;
     boolean refusesWatches;
+    /** The watches work, but report no change yet. */
+    boolean hasLateWatches;
     int reads;
     LongSupplier random = () -> 0;
 
@@ -94,6 +96,9 @@ final class Replicas {
     }
 
     private void reportChange() {
+        if (hasLateWatches) {
+            return;
+        }
         long changed = revision;
         watches.forEach(watch -> report(watch, () -> watch.changed(NAME, changed)));
     }
@@ -236,6 +241,7 @@ final class Replicas {
         final JobSettings settings;
         private final SteadyClock clock = new SteadyClock();
         private final RequestWindow window = new RequestWindow(8);
+        final JobQueue turns = new JobQueue(this, 1);
         private final JobWatches ownWatches = new JobWatches(this);
         private @Nullable JobClaim claim;
         private boolean loops;
@@ -250,7 +256,7 @@ final class Replicas {
         }
 
         Replica hold(long waitNanos) {
-            claim = new JobClaim(this, ownWatches, this, settings, identity, waitNanos);
+            claim = new JobClaim(this, ownWatches, turns, this, settings, identity, waitNanos);
             claim.begin();
             return this;
         }

@@ -15,6 +15,7 @@ import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
+import dev.synod.job.JobQueue;
 import dev.synod.job.JobWatches;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
@@ -42,6 +43,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     private final RequestWindow window = new RequestWindow(REPLIES_MAX);
     private final SetQueue sets = new SetQueue(this);
     private final JobWatches jobWatches = new JobWatches(this);
+    private final JobQueue jobQueue = new JobQueue(this, JobQueue.ACTIVE_MAX);
     private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
     /** The call that creates or closes the session. */
     private @Nullable LocalStream<?, ?> command;
@@ -127,6 +129,10 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
 
     JobWatches jobWatches() {
         return jobWatches;
+    }
+
+    JobQueue jobQueue() {
+        return jobQueue;
     }
 
     SetQueue sets() {

@@ -44,8 +44,9 @@ final class JobHold extends Hold implements JobOwner {
     JobHold(HoldStream stream, LocalClient client, HoldRequest.Hold request, HoldStream.Owner owner,
             JobSettings settings) {
         super(stream, client, request, owner);
-        this.claim = new JobClaim(stream.session(), stream.session().jobWatches(), this, settings,
-                stream.session().identity(), waitNanos());
+        HoldSession session = stream.session();
+        this.claim = new JobClaim(session, session.jobWatches(), session.jobQueue(), this, settings,
+                session.identity(), waitNanos());
         warn(settings.warning());
     }
 

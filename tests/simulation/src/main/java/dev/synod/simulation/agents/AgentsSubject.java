@@ -177,7 +177,7 @@ public final class AgentsSubject implements Subject {
                 AgentProcess.ADMITS_EFFECT, Application.MOVES, Application.ATTACHED_AGAIN,
                 PromiseOracle.DENIED, Application.GIVES_UP, JobWorker.STARTS, JobWorker.GIVES_BACK,
                 JobWorker.TRIGGERED, JobWorker.SIGNALLED, JobWorker.REPEATS, AgentProcess.SHARES,
-                AgentProcess.CONTINUES));
+                AgentProcess.CONTINUES, JobClient.CROWDS));
         effects.addAll(Worker.effects());
         return effects;
     }

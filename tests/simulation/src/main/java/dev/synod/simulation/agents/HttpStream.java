@@ -60,6 +60,9 @@ final class HttpStream extends JobClient {
     }
 
     void ping() {
+        if (pods.random().chance(0.1)) {
+            crowd();
+        }
         guaranteedAtNanos = isGuaranteed() ? application.nowNanos() : guaranteedAtNanos;
         if (application.nowNanos() - guaranteedAtNanos > PATIENCE_NANOS
                 && (claim == null || !claim.mayHaveRun())) {
@@ -77,7 +80,7 @@ final class HttpStream extends JobClient {
             holds++;
             run = null;
             heldNanos = application.nowNanos();
-            claim = new JobClaim(application, watches, this, settings, application.pod().toString(),
+            claim = new JobClaim(application, watches, queue, this, settings, application.pod().toString(),
                     Claim.UNLIMITED);
             claim.begin();
         }

@@ -6,6 +6,7 @@ import dev.synod.claim.Claim;
 import dev.synod.claim.Standing;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
+import dev.synod.job.JobQueue;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobWatches;
 import dev.synod.state.Claimant;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the calls of the production {@link JobClaim} in the session of an {@link Application}. */
 abstract class JobClient implements JobOwner {
+    static final String CROWDS = "another job of a session has its turn";
+
+    private static final long OTHER_TURN_NANOS_MAX = 300_000_000;
     private static final long EPOCH_MILLIS = 1_900_000_000_000L;
     private static final Operation READ = new Operation.Range(KeyRange.of(JobOracle.KEY), 1, false);
     private static final CallError MISMATCH = new CallError("ABORTED", "REVISION_MISMATCH", "", false, null);
@@ -34,6 +38,8 @@ abstract class JobClient implements JobOwner {
     final Pods pods;
     final Application application;
     final JobWatches watches;
+    /** One turn at a time, so that a single other job can make the claim wait. */
+    final JobQueue queue;
     /** The number of its claims so far. */
     long holds;
     @Nullable JobClaim claim;
@@ -42,6 +48,7 @@ abstract class JobClient implements JobOwner {
         this.pods = pods;
         this.application = application;
         this.watches = new JobWatches(application);
+        this.queue = new JobQueue(application, 1);
     }
 
     /** Whether it considers itself the only client that runs the job. */
@@ -51,6 +58,15 @@ abstract class JobClient implements JobOwner {
         if (claim != null) {
             claim.reattached();
         }
+    }
+
+    /** Another job of the session takes a turn. */
+    void crowd() {
+        JobQueue.Place other = queue.place();
+        other.await(JobQueue.Purpose.START, () -> {
+            pods.count(CROWDS);
+            application.pod().after(pods.random().below(OTHER_TURN_NANOS_MAX), other::leave);
+        });
     }
 
     /** Changes the record without the lock, as a member does. */

@@ -79,6 +79,9 @@ final class JobWorker extends JobClient {
         if (pods.random().chance(0.06)) {
             read(this::control, error -> {});
         }
+        if (pods.random().chance(0.2)) {
+            crowd();
+        }
         // With a bad minority, a run lasts until it is stopped, so that it can miss that.
         boolean mayEnd = run != null && (isSignalled || !pods.hasBadMinority());
         if (claim == null) {
@@ -102,7 +105,7 @@ final class JobWorker extends JobClient {
             holds++;
             isDropped = false;
             isSignalled = false;
-            claim = new JobClaim(application, watches, this,
+            claim = new JobClaim(application, watches, queue, this,
                     JobSettings.of("@every " + JobOracle.PERIOD_SECONDS + "s", "", 10, JobOracle.ATTEMPTS)
                             .with(pods.hasBadMinority() ? LONG_TIME_LIMIT_MILLIS : TIME_LIMIT_MILLIS,
                                     JobOracle.RETRIES),
