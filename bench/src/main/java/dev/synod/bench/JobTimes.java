@@ -35,10 +35,10 @@ record JobTimes(double lateSeconds, double triggerSeconds, double pauseSeconds, 
     /** Starts the agents, measures for about 75 s, and stops the agents. The records of the jobs remain. */
     static JobTimes measure(SynodCluster cluster) throws Exception {
         try (DueJobs.Agents agents = DueJobs.Agents.start(cluster)) {
+            var job = new ControlledJob();
+            job.measure(agents); // first, because only here a new JVM affects less than a tenth of the runs
             double late = percentile90(
                     DueJobs.lateSeconds(agents, 5, 2, 8).stream().flatMap(Collection::stream).toList());
-            var job = new ControlledJob();
-            job.measure(agents);
             return new JobTimes(late, percentile90(job.triggers), percentile90(job.pauses),
                     percentile90(job.stops), DueJobs.lastOfThousand(agents));
         }
