@@ -310,6 +310,15 @@ spec:
                     x-kubernetes-list-map-keys:
                     - "namespace"
                     x-kubernetes-list-type: "map"
+                  max:
+                    description: "Number of agents of all namespaces that the cluster\
+                      \ must serve, also when a voter has failed. Members get more\
+                      \ memory for it, and refuse new agents that would not fit. If\
+                      \ not set, each member serves 2048 agents, so three voters serve\
+                      \ 4096. A change restarts the pods one by one."
+                    maximum: 30000.0
+                    minimum: 100.0
+                    type: "integer"
                   wait:
                     description: "Default of the annotation synod.dev/wait for new\
                       \ pods with an agent, also through bindings. With readiness,\

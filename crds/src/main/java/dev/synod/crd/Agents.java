@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import io.fabric8.generator.annotation.Default;
+import io.fabric8.generator.annotation.Max;
+import io.fabric8.generator.annotation.Min;
 import io.fabric8.generator.annotation.Pattern;
 import io.fabric8.generator.annotation.Required;
 import io.fabric8.generator.annotation.Size;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param allow one entry for each namespace whose bindings the cluster accepts
  * @param podWait how new pods wait for their agent; null for the default
+ * @param max the number of agents for which the members are sized; null for their default
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Agents(
@@ -27,7 +30,12 @@ public record Agents(
         @JsonProperty("wait") @JsonPropertyDescription("""
                 Default of the annotation synod.dev/wait for new pods with an agent, also through bindings. \
                 With readiness, the application starts at once, and the pod becomes ready when its agent has \
-                connected. No change restarts a pod.""") @Pattern(WAIT) @Nullable String podWait) {
+                connected. No change restarts a pod.""") @Pattern(WAIT) @Nullable String podWait,
+        @JsonPropertyDescription("""
+                Number of agents of all namespaces that the cluster must serve, also when a voter has \
+                failed. Members get more memory for it, and refuse new agents that would not fit. If not \
+                set, each member serves 2048 agents, so three voters serve 4096. A change restarts the pods \
+                one by one.""") @Min(100) @Max(30_000) @Nullable Integer max) {
     /** The defaults for a spec without this part. */
     public static final Agents DEFAULT = new Agents(null);
 
@@ -39,12 +47,13 @@ public record Agents(
 
     /** Agents whose pods wait as they do by default. */
     public Agents(@Nullable List<Allowed> allow) {
-        this(allow, null);
+        this(allow, null, null);
     }
 
-    public Agents(@Nullable List<Allowed> allow, @Nullable String podWait) {
+    public Agents(@Nullable List<Allowed> allow, @Nullable String podWait, @Nullable Integer max) {
         this.allow = allow == null ? List.of() : List.copyOf(allow);
         this.podWait = podWait;
+        this.max = max;
     }
 
     /** The entry for a namespace; empty if the namespace is not allowed. */

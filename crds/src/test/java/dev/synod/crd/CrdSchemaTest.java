@@ -81,7 +81,7 @@ final class CrdSchemaTest {
                 assertThat(path).isIn("spec.image", "spec.template", "spec.storage.storageClassName",
                         "spec.storage.encryptionKeySecret", "spec.storage.replaceLostAfter",
                         "spec.sidecar.ports.zookeeper", "spec.tuning.polling",
-                        "spec.tuning.optimizingCompiler",
+                        "spec.tuning.optimizingCompiler", "spec.agents.max",
                         "spec.scheduling.affinity", "spec.scheduling.topologySpreadConstraints",
                         "spec.scheduling.spread", "spec.hibernate",
                         "spec.scheduling.priorityClassName", "spec.upgrade", "spec.upgrade.level",

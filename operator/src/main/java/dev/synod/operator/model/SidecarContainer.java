@@ -80,9 +80,9 @@ public final class SidecarContainer {
                 .withImagePullPolicy(desired.settings().pulling().policy(desired.image()))
                 .withCommand("/usr/bin/synodctl")
                 .withArgs(arguments)
-                .withEnv(StateResources.heap(desired))
+                .withEnv(MemberResources.heap(desired))
                 .addAllToEnv(key.environment())
-                .withResources(StateResources.of(desired))
+                .withResources(MemberResources.of(desired))
                 .withSecurityContext(restricted(desired))
                 .withTerminationMessagePath("/dev/termination-log")
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
@@ -113,7 +113,7 @@ public final class SidecarContainer {
                 .withReadinessProbe(probe("/healthz/ready", ports.probes(), 5, PROBE_SECONDS, 1))
                 // A starved member answers late. The quorum may need it, and a restart would starve it more.
                 .withLivenessProbe(probe("/healthz/live", ports.probes(), 10, 10, 3))
-                .withResources(StateResources.of(desired))
+                .withResources(MemberResources.of(desired))
                 .withSecurityContext(restricted(desired))
                 .withTerminationMessagePath("/dev/termination-log")
                 .withTerminationMessagePolicy("FallbackToLogsOnError")
@@ -147,8 +147,9 @@ public final class SidecarContainer {
             variables.add(variable("SYNOD_LOG_FORMAT", sidecar.logFormat().name()));
         }
         variables.addAll(variables(desired.spec().tuning()));
-        variables.addAll(StateResources.size(desired));
-        variables.addAll(StateResources.heap(desired));
+        variables.addAll(MemberResources.size(desired));
+        variables.addAll(MemberResources.agents(desired));
+        variables.addAll(MemberResources.heap(desired));
         return variables;
     }
 

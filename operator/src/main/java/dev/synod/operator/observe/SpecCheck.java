@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.Sidecar;
 import dev.synod.operator.model.AccessObjects;
+import dev.synod.operator.model.MemberAgents;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Mebibytes;
@@ -73,7 +74,7 @@ public final class SpecCheck {
         }
         SpecCheck check = new SpecCheck();
         check.resources(spec.sidecar().resources());
-        check.state(spec.sidecar(), spec.storage().size(), spec.tuning().optimizes());
+        check.sizes(spec);
         check.access(AccessObjects.policy(spec));
         check.keyVolume(spec);
         return List.copyOf(check.problems);
@@ -129,18 +130,24 @@ public final class SpecCheck {
         }
     }
 
-    private void state(Sidecar sidecar, String volume, boolean optimizes) {
+    private void sizes(CoordinationClusterSpec spec) {
+        Sidecar sidecar = spec.sidecar();
+        String volume = spec.storage().size();
+        boolean optimizes = spec.tuning().optimizes();
+        int agents = MemberAgents.max(spec);
+        boolean hasMoreAgents = agents > SidecarMemory.AGENTS_DEFAULT;
         String size = sidecar.stateSize();
         long state = Mebibytes.roundedUp(amount(size).longValue());
-        if (state == SidecarMemory.STATE_BYTES_MIN && !optimizes) {
+        if (state == SidecarMemory.STATE_BYTES_MIN && !optimizes && !hasMoreAgents) {
             return; // lower limits were allowed before there was a size: warnings() reports them
         }
-        long needed = SidecarMemory.containerBytes(state, optimizes);
+        long needed = SidecarMemory.containerBytes(state, agents, optimizes);
         String limit = sidecar.resources().limits().get("memory");
         if (isBelow(limit, needed) && !isDefaultLimit(limit)) {
             wrong("spec.sidecar.resources.limits.memory",
-                    "at least %s for a spec.sidecar.stateSize of %s%s, or not set".formatted(
+                    "at least %s for a spec.sidecar.stateSize of %s%s%s, or not set".formatted(
                             Mebibytes.text(needed), size,
+                            hasMoreAgents ? " and a spec.agents.max of " + spec.agents().max() : "",
                             optimizes ? " with spec.tuning.optimizingCompiler" : ""),
                     limit);
         }

@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.node.settings.Setting;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.repository.Repository;
+import dev.synod.spec.SidecarMemory;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -167,6 +168,17 @@ final class DesiredObjectsTest {
         assertMemory(sidecar, "208Mi", "468Mi", "160m");
         assertMemory(pod(tuning + "\nsidecar: {stateSize: 64Mi}").getContainers().getFirst(),
                 "305Mi", "688Mi", "355m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 30000, 31200", "3, 10000, 5200", "5, 10000, 5200", "3, 100, 52"})
+    void twoVotersCanServeAllAgents(int voters, int all, String each) {
+        Container sidecar = pod("{voters: {replicas: %s}, agents: {max: %s}}".formatted(voters, all))
+                .getContainers().getFirst();
+        assertThat(env(sidecar)).containsEntry(Setting.MAX_AGENTS.variable(), each);
+        assertThat(Integer.parseInt(each)).isLessThanOrEqualTo(SidecarMemory.AGENTS_MAX);
+        assertThat(env(pod("agents: {}").getContainers().getFirst()))
+                .doesNotContainKeys(Setting.MAX_AGENTS.variable(), "_JAVA_OPTIONS");
     }
 
     @Test

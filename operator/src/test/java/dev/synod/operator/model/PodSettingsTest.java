@@ -53,7 +53,7 @@ final class PodSettingsTest {
                 .forEach((request, limit) -> {
                     String spec = "sidecar: {resources: {requests: {memory: '%s'}, limits: {memory: 256Mi}}}"
                             .formatted(request);
-                    assertThat(StateResources.of(Clusters.desired(spec)).getLimits()).as(request)
+                    assertThat(MemberResources.of(Clusters.desired(spec)).getLimits()).as(request)
                             .containsEntry("memory", new Quantity(limit));
                 });
     }

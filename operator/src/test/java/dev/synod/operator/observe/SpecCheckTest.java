@@ -8,7 +8,9 @@ import dev.synod.crd.RuleCases;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.plan.Mebibytes;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.spec.SidecarMemory;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.Collections;
@@ -93,6 +95,16 @@ final class SpecCheckTest {
                 .contains("at least 416Mi", "spec.tuning.optimizingCompiler");
         assertThat(problems("orders", spec.formatted("416Mi"))).isEmpty();
         assertThat(problems("orders", "tuning: {optimizingCompiler: true}")).isEmpty();
+    }
+
+    @Test
+    void aLimitWithoutSpaceForTheAgentsIsRefused() {
+        String spec = "{agents: {max: 10000}, sidecar: {resources: {limits: {memory: %sMi}}}}";
+        long needed = Mebibytes.of(SidecarMemory.containerBytes(SidecarMemory.STATE_BYTES_MIN, 5_200, false));
+        assertThat(problems("orders", spec.formatted(needed - 1))).singleElement().asString()
+                .contains("at least " + needed + "Mi", "spec.agents.max of 10000");
+        assertThat(problems("orders", spec.formatted(needed))).isEmpty();
+        assertThat(problems("orders", "agents: {max: 10000}")).isEmpty();
     }
 
     @Test

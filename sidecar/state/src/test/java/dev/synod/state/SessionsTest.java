@@ -19,6 +19,18 @@ final class SessionsTest {
     private final Machine machine = new Machine();
 
     @Test
+    void theDefaultStateHoldsTenThousandSessionsWithOneLockEach() {
+        var fleet = new Machine();
+        for (int i = 0; i < 10_000; i++) {
+            String pod = "checkout-worker-7d9f8b6c5d-" + i;
+            assertThat(Machine.token(fleet.lock(fleet.open("shop/" + pod), "shop/orders/" + i, pod)))
+                    .isPositive();
+        }
+
+        assertThat(fleet.state.memoryBytes()).isLessThan(Limits.memoryMax(Limits.STATE_BYTES_MAX) * 3 / 4);
+    }
+
+    @Test
     void aSessionIsOpenedAttachedAndShown() {
         var labels = List.of(new Label("container", "app"), new Label("pod", "web-0"));
         Reply reply = machine.apply(new Command.OpenSession(1_000, "wéb", labels, SECRET));

@@ -205,6 +205,10 @@ spec:
                     x-kubernetes-list-map-keys:
                     - "namespace"
                     x-kubernetes-list-type: "map"
+                  max:
+                    maximum: 30000.0
+                    minimum: 100.0
+                    type: "integer"
                   wait:
                     pattern: "^(member|readiness|none)$"
                     type: "string"

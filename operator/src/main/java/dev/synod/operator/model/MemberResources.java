@@ -14,13 +14,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Settings of a member's container that depend on the size of its state and on its compiler. By default no
- * variable is set: the image has fitting defaults, and an upgrade of the operator restarts no member.
+ * Settings of a member's container that depend on the size of its state, its agents and its compiler. By
+ * default no variable is set: the image has fitting defaults, and an upgrade of the operator restarts no
+ * member.
  */
-final class StateResources {
+final class MemberResources {
     private static final String MEMORY = "memory";
 
-    private StateResources() {}
+    private MemberResources() {}
 
     /** The size of the state. */
     static List<EnvVar> size(DesiredObjects desired) {
@@ -30,6 +31,18 @@ final class StateResources {
                 : List.of(SidecarContainer.variable("SYNOD_STATE_SIZE", Mebibytes.of(bytes) + "MiB"));
     }
 
+    /** The limit for the agents of one member. */
+    static List<EnvVar> agents(DesiredObjects desired) {
+        return desired.spec().agents().max() == null
+                ? List.of()
+                : List.of(
+                        SidecarContainer.variable("SYNOD_MAX_AGENTS", Integer.toString(agentsMax(desired))));
+    }
+
+    private static int agentsMax(DesiredObjects desired) {
+        return MemberAgents.max(desired.spec());
+    }
+
     /** The heap for all JVMs in the container. Only this variable overrides the options in the image. */
     static List<EnvVar> heap(DesiredObjects desired) {
         if (needsDefaultMemory(desired)) {
@@ -37,12 +50,11 @@ final class StateResources {
         }
         long state = desired.provisionedBytes();
         long bytes = forZooKeeper(desired)
-                + SidecarMemory.heapBytes(state, SidecarMemory.AGENTS_DEFAULT,
-                        desired.spec().tuning().optimizes());
+                + SidecarMemory.heapBytes(state, agentsMax(desired), desired.spec().tuning().optimizes());
         return List.of(SidecarContainer.variable("_JAVA_OPTIONS", "-Xmx" + Mebibytes.of(bytes) + "m"));
     }
 
-    /** The requested resources, with more memory if a larger state or the compiler needs it. */
+    /** The requested resources, with more memory if the state, the agents or the compiler need it. */
     static ResourceRequirements of(DesiredObjects desired) {
         Sidecar.Resources asked = desired.spec().sidecar().resources();
         Map<String, Quantity> requests = quantities(asked.requests());
@@ -68,11 +80,12 @@ final class StateResources {
 
     private static boolean needsDefaultMemory(DesiredObjects desired) {
         return desired.provisionedBytes() == SidecarMemory.STATE_BYTES_MIN
-                && !desired.spec().tuning().optimizes();
+                && agentsMax(desired) <= SidecarMemory.AGENTS_DEFAULT && !desired.spec().tuning().optimizes();
     }
 
     private static long containerBytes(DesiredObjects desired) {
-        return SidecarMemory.containerBytes(desired.provisionedBytes(), desired.spec().tuning().optimizes());
+        return SidecarMemory.containerBytes(desired.provisionedBytes(), agentsMax(desired),
+                desired.spec().tuning().optimizes());
     }
 
     /** The additional memory for clients of ZooKeeper, as far as a limit that the user has set allows it. */
