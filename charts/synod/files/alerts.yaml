@@ -162,6 +162,17 @@ groups:
         annotations:
           summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is {{ $value | humanizePercentage }} full. Writes can be refused from 66 %."
           runbook_url: docs/operate/alerts.md#synodstatenearlyfull
+      # The voters accept as many agents as fit into all of them but one.
+      - alert: SynodAgentsNearlyFull
+        expr: |-
+          sum by (namespace, synod_dev_cluster) (synod_member_agents{synod_dev_set="voter"})
+          / min by (namespace, synod_dev_cluster) (synod_member_agents_max{synod_dev_set="voter"})
+          / clamp_min(max by (namespace, synod_dev_cluster) (synod_member_voters) - 1, 1) > 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} has {{ $value | humanizePercentage }} of the agents that it can serve when a voter fails. At 100 %, new agents are refused."
+          runbook_url: docs/operate/alerts.md#synodagentsnearlyfull
       - alert: SynodSlowDisk
         expr: synod_wal_sync_seconds_max > 0.5
         for: 5m

@@ -153,6 +153,20 @@ SynodStateNearlyFull:
   silent:
     - ['synod_state_bytes{MEMBER} 59', 'synod_state_bytes_max{MEMBER} 100']
     - ['synod_state_memory_bytes{MEMBER} 59', 'synod_state_memory_bytes_max{MEMBER} 100']
+SynodAgentsNearlyFull:
+  fires:
+    - ['synod_member_voters{MEMBER} 3', 'synod_member_agents{MEMBER} 81', 'synod_member_agents_max{MEMBER} 100',
+       'synod_member_agents{PEER} 81', 'synod_member_agents_max{PEER} 100']
+    - ['synod_member_voters{MEMBER} 1', 'synod_member_agents{MEMBER} 81', 'synod_member_agents_max{MEMBER} 100']
+    # The lowest limit counts.
+    - ['synod_member_voters{MEMBER} 3', 'synod_member_agents{MEMBER} 81', 'synod_member_agents_max{MEMBER} 100',
+       'synod_member_agents{PEER} 81', 'synod_member_agents_max{PEER} 300']
+  silent:
+    - ['synod_member_voters{MEMBER} 3', 'synod_member_agents{MEMBER} 100', 'synod_member_agents_max{MEMBER} 100',
+       'synod_member_agents{PEER} 59', 'synod_member_agents_max{PEER} 100']
+    - ['synod_member_voters{MEMBER} 5', 'synod_member_agents{MEMBER} 100', 'synod_member_agents_max{MEMBER} 100',
+       'synod_member_agents{PEER} 100', 'synod_member_agents_max{PEER} 100']
+    - ['synod_member_voters{MEMBER} 1', 'synod_member_agents{MEMBER} 79', 'synod_member_agents_max{MEMBER} 100']
 SynodSlowDisk:
   fires:
     - ['synod_wal_sync_seconds_max{MEMBER} 0.6']

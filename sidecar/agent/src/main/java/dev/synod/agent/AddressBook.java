@@ -95,16 +95,29 @@ final class AddressBook {
         return link.roster().cluster().equals(known.cluster());
     }
 
+    /**
+     * Remembers the first cluster that answers. A refused agent may wait for long, and must not take another
+     * cluster that has got one of its addresses.
+     */
+    void met(Roster roster) {
+        if (known.cluster().isEmpty() && !roster.cluster().isEmpty()) {
+            for (Target voter : roster.voters()) {
+                hadOthers |= !voter.address().equals(roster.address());
+            }
+            known = roster;
+        }
+    }
+
     /** The roster of the member in use says which cluster and which voters exist. */
     void adopt(Link link) {
         Roster roster = link.roster();
         if (roster.cluster().isEmpty()) {
             return;
         }
+        met(roster);
         var names = new TreeSet<String>();
         for (Target voter : roster.voters()) {
             names.add(voter.name());
-            hadOthers |= known.cluster().isEmpty() && !voter.address().equals(roster.address());
         }
         reported.keySet().retainAll(isOfKnownCluster(link) ? names : List.of());
         known = roster;

@@ -16,6 +16,9 @@ public sealed interface LinkEffect extends AgentEffect.OfLinks {
     /** New requests use this link from now on; 0 if the agent is not connected. */
     record Use(long link) implements LinkEffect {}
 
+    /** For the first time, a member has answered and has room for this agent. It may not be ready. */
+    record Accepted() implements LinkEffect {}
+
     /** Ends the reports and probes of a link now, and the link with its last request. */
     record Retire(long link) implements LinkEffect {}
 

@@ -22,6 +22,9 @@ public sealed interface LinkEvent extends AgentEvent.OfLinks {
     /** A probe could not be delivered. */
     record ProbeFailed(long link, Opaque status) implements LinkEvent {}
 
+    /** The member has refused the reports, because it is at its limit of agents. */
+    record Refused(long link, Opaque status) implements LinkEvent {}
+
     /** The reports of the member have ended. */
     record Broke(long link, Opaque status) implements LinkEvent {}
 }

@@ -63,6 +63,11 @@ public record LinkTimes(long beatNanos) {
         return 2 * beatNanos;
     }
 
+    /** 10 s: the least delay of a new agent that has found no room. It waits up to twice as long. */
+    long refusedNanos() {
+        return 10 * beatNanos;
+    }
+
     /** 300 ms: before the first round if the member is only not ready, as after an election. */
     long restNanos() {
         return 3 * beatNanos / 10;

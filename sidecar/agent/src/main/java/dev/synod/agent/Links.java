@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *   other members would spend their time on handshakes for which nobody waits.
  *   <li>The previous link stays open too, and is used again if it recovers first. After an election, all
  *   members are not ready for a moment, and a starved member needs seconds for a new connection.
+ *   <li>An agent that has never had a member leaves one that is full, and then begins rounds rarely, so that
+ *   its handshakes do not starve the agents that are served. The room that remains is for those, so an agent
+ *   that was served ignores {@link Roster#full}.
  * </ol>
  */
 final class Links {
@@ -35,6 +38,9 @@ final class Links {
     private @Nullable Link used;
     private boolean isConnected;
     private boolean isInRound;
+    /** Whether a member has had no room for this new agent since the last round began. */
+    private boolean isRefused;
+    private boolean wasAccepted;
     /** The link whose turn it is. */
     private @Nullable Link trying;
     private long lastLink;
@@ -80,7 +86,13 @@ final class Links {
                 }
             }
             case LinkEvent.Reported e -> ifOpen(e.link(), link -> link.reported(e.ready()));
+            case LinkEvent.Listed e when isNew() && e.roster().full() -> ifOpen(e.link(), link -> {
+                book.met(e.roster());
+                refused(link, null);
+            });
             case LinkEvent.Listed e -> ifOpen(e.link(), link -> link.listed(e.roster()));
+            case LinkEvent.Refused e when isNew() -> ifOpen(e.link(), link -> refused(link, e.status()));
+            case LinkEvent.Refused e -> ifOpen(e.link(), link -> link.failed(e.status(), true));
             case LinkEvent.ProbeAnswered e -> ifOpen(e.link(), link -> {
                 link.answered(e.probe());
                 survey.answered(e.probe());
@@ -97,6 +109,31 @@ final class Links {
         }
     }
 
+    private boolean isNew() {
+        return used == null;
+    }
+
+    private void accepted() {
+        if (!wasAccepted) {
+            wasAccepted = true;
+            agent.emit(new LinkEffect.Accepted());
+        }
+    }
+
+    /** A busy member may refuse after the round has ended. So the round continues, and ends again. */
+    private void refused(Link link, @Nullable Opaque status) {
+        close(link);
+        agent.emit(new LinkEffect.Unusable(link.target.name(), Obstacle.FULL, status));
+        isRefused = true;
+        isInRound = true;
+        nextRound.clear();
+        if (link == trying) {
+            turn.clear();
+            trying = null;
+        }
+        tryNext();
+    }
+
     private void resolved(LinkEvent.Resolved result) {
         book.resolved(result.name(), result.addresses());
         for (Link link : List.copyOf(open.values())) {
@@ -110,6 +147,9 @@ final class Links {
 
     /** The state of an open link may have changed. */
     void changed(Link link) {
+        if (link.hasReported() && !book.isOfOtherCluster(link)) {
+            accepted();
+        }
         if (link == used) {
             cutOffNanos = link.isInDoubt()
                     ? Math.min(cutOffNanos, agent.now().nanos() - times.beatNanos())
@@ -182,7 +222,11 @@ final class Links {
     }
 
     private void beginRound() {
+        if (isRefused) {
+            book.memberLost(); // earlier lookups are too old to show that the cluster was restored
+        }
         isInRound = true;
+        isRefused = false;
         tried.clear();
         book.lookUp();
         tryNext();
@@ -239,9 +283,11 @@ final class Links {
         isInRound = false;
         book.unresolved()
                 .forEach(name -> agent.emit(new LinkEffect.Unusable(name, Obstacle.NO_ADDRESS, null)));
-        agent.emit(new LinkEffect.RoundFailed(outageLasts()));
+        agent.emit(new LinkEffect.RoundFailed(isRefused || outageLasts()));
         delayNanos = Math.min(2 * delayNanos, times.roundDelayNanosMax());
-        nextRound.set(agent.afterAbout(delayNanos));
+        nextRound.set(isRefused
+                ? agent.within(times.refusedNanos()) + times.refusedNanos()
+                : agent.afterAbout(delayNanos));
     }
 
     private boolean outageLasts() {
@@ -258,6 +304,7 @@ final class Links {
             agent.calls().left(used.number, used.hasFailed());
         }
         used = link;
+        accepted();
         closeOthers();
         isConnected = true;
         cutOffNanos = Long.MAX_VALUE;
@@ -274,6 +321,7 @@ final class Links {
         tried.clear();
         trying = null;
         isInRound = false;
+        isRefused = false;
         delayNanos = times.roundDelayNanosMin();
     }
 

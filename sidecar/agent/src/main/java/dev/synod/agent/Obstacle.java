@@ -10,6 +10,8 @@ public enum Obstacle {
     NO_NEW_CALLS,
     /** It reports that it is not ready. */
     NOT_READY,
+    /** It has no room for another agent. */
+    FULL,
     /** A member of another cluster has taken over a remembered address. */
     OTHER_CLUSTER,
     /** The connection has ended, or could not be opened. */

@@ -28,6 +28,81 @@ final class LinksTest {
         return agent.all(LinkEffect.Unusable.class).stream().map(LinkEffect.Unusable::obstacle).toList();
     }
 
+    // Room for agents.
+
+    @Test
+    void aNewAgentTakesTheOnlyMemberWithRoom() {
+        network.members.forEach(member -> member.full = !member.name.equals("b"));
+
+        start("a", "b", "c");
+
+        assertThat(network.own().name).isEqualTo("b");
+        assertThat(agent.all(LinkEffect.Accepted.class)).hasSize(1);
+    }
+
+    @Test
+    void aNewAgentThatFindsNoRoomClosesItsLinksAndRetriesRarely() {
+        network.members.forEach(member -> member.full = true);
+        network.members.getFirst().isAtLimit = true;
+
+        start("a", "b", "c");
+        agent.pass(9 * SECOND);
+
+        assertThat(obstacles()).containsExactly(Obstacle.FULL, Obstacle.FULL, Obstacle.FULL);
+        assertThat(network.links).isEmpty();
+        assertThat(agent.all(LinkEffect.RoundFailed.class)).contains(new LinkEffect.RoundFailed(true));
+        agent.pass(91 * SECOND);
+        assertThat(agent.all(LinkEffect.Open.class)).hasSizeBetween(3 * 5, 3 * 11);
+        assertThat(agent.all(LinkEffect.Accepted.class)).isEmpty();
+
+        network.members.getLast().full = false;
+        agent.pass(20 * SECOND);
+        assertThat(network.own().name).isEqualTo("c");
+    }
+
+    @Test
+    void aRefusalThatArrivesAfterTheRoundDelaysTheNextOneToo() {
+        Member slow = network.members.getFirst();
+        slow.answersProbes = false;
+        slow.full = true;
+        start("a");
+        agent.pass(3 * SECOND);
+
+        network.report();
+        agent.pass(9 * SECOND);
+
+        assertThat(agent.all(LinkEffect.Open.class)).hasSize(1);
+    }
+
+    @Test
+    void aRefusedAgentDoesNotUseAnotherClusterAtTheAddressOfAMember() {
+        network.members.forEach(member -> member.full = true);
+        start("a", "b", "c");
+
+        network.members.getFirst().cluster = "theirs";
+        network.members.getFirst().full = false;
+        network.names.clear();
+        agent.pass(60 * SECOND);
+
+        assertThat(network.used).isZero();
+    }
+
+    @Test
+    void aServedAgentStaysAtAFullMemberAndFailsOverToOne() {
+        start("a", "b", "c");
+        Member first = network.own();
+        network.members.forEach(member -> member.full = true);
+        network.report();
+        agent.pass(SECOND / 2);
+        assertThat(network.own()).isSameAs(first);
+        Member withPlace = network.others().getFirst();
+        network.others().getLast().isAtLimit = true;
+
+        killOwnMember();
+
+        assertThat(network.own()).isSameAs(withPlace);
+    }
+
     // Addresses.
 
     @Test

@@ -19,6 +19,8 @@ final class ScriptedNetwork {
         boolean answersProbes = true;
         boolean reportsVoters = true;
         boolean crowded;
+        boolean full;
+        boolean isAtLimit;
         long tripNanos;
         int otherAgents;
 
@@ -88,7 +90,7 @@ final class ScriptedNetwork {
                 .map(voter -> new Target(voter.name, voter.address)).toList();
         int agents = member.otherAgents + (int) links.values().stream().filter(member::equals).count();
         var roster = new Roster(member.cluster, member.name, member.address,
-                member.reportsVoters ? voters : List.of(), healthy, agents, member.crowded);
+                member.reportsVoters ? voters : List.of(), healthy, agents, member.crowded, member.full);
         agent.accept(0L, new LinkEvent.Listed(link, roster));
         agent.accept(0L, new LinkEvent.Reported(link, member.ready));
     }
@@ -115,7 +117,9 @@ final class ScriptedNetwork {
         if (member != null) {
             links.put(link, member);
             agent.accept(0L, new LinkEvent.Connected(link));
-            if (member.answersProbes) {
+            if (member.isAtLimit) {
+                agent.accept(0L, new LinkEvent.Refused(link, ERROR));
+            } else if (member.answersProbes) {
                 report(link, member);
             }
         }

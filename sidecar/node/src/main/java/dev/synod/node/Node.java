@@ -125,6 +125,7 @@ public final class Node implements Running {
         runtime.steps().bindTo(metrics.registry());
         PeerLinks links = new PeerLinks(loop, dialer, metrics.registry(),
                 settings.count(Setting.PEER_QUEUE_BYTES));
+        links.limitAgents(forApplications.limits().agentsMax());
         LoopMeters meters = new LoopMeters(metrics.registry());
         MemberHost host = MemberHost.open(runtime.name(), settings.volume(), keys,
                 MemoryBudget.memberOptions(settings),
@@ -174,6 +175,7 @@ public final class Node implements Running {
             meters.delays().watch(loop);
             loop.scheduleWithFixedDelay(() -> {
                 links.reportSlowness(meters.delays().finding(System.nanoTime()).message());
+                links.reportAgents();
                 links.review();
                 ports.review(security.reviewAgents().or(end -> links.refuses(NamedMember.of(end))));
                 forApplications.access().admit(security.teams());

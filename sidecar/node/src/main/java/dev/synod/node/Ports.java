@@ -17,6 +17,7 @@ import dev.synod.node.pod.PodObserver;
 import dev.synod.node.probe.Metrics;
 import dev.synod.node.probe.ProbeServer;
 import dev.synod.node.rpc.CallLimits;
+import dev.synod.node.rpc.Callers;
 import dev.synod.node.rpc.OpenFiles;
 import dev.synod.node.rpc.PeerPlaces;
 import dev.synod.node.rpc.ReadableRequests;
@@ -212,8 +213,8 @@ public final class Ports implements AutoCloseable {
             places.addTo(server);
             keepAlive(oneByOne(inTurns(server))).maxInboundMessageSize(PEER_MESSAGE_BYTES_MAX)
                     .addService(checked(ReadableRequests.of(links.service().bindService()), members));
-            server.addService(
-                    checked(ReadableRequests.of(links.rosterService(api.common()::isCrowded)), agents));
+            server.addService(checked(ReadableRequests.of(links.rosterService(api.common()::isCrowded,
+                    connection -> Callers.ofPeer(connection).key())), agents));
             served.forAgents
                     .forEach(service -> server.addService(checked(ReadableRequests.of(service), agents)));
             api.serveAgentsBy(server, service -> checked(service, agents));

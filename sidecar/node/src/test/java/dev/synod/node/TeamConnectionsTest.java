@@ -118,7 +118,7 @@ final class TeamConnectionsTest {
         return channel;
     }
 
-    private static Received<?> roster(ManagedChannel channel) {
+    private static Received<WatchRosterResponse> roster(ManagedChannel channel) {
         var received = new Received<WatchRosterResponse>();
         RosterServiceGrpc.newStub(channel).watchRoster(WatchRosterRequest.getDefaultInstance(), received);
         return received;
@@ -184,6 +184,14 @@ final class TeamConnectionsTest {
 
         assertShippingIsServed(flood);
         assertRefused(flood.get(), PEERS_MAX + " connections");
+    }
+
+    @Test
+    void onlyTheLargeTeamIsNotifiedThatTheMemberIsFull() {
+        open(AGENTS_MAX, () -> roster(connect(billing)));
+
+        assertThat(roster(connect(billing)).next().getFull()).isTrue();
+        assertThat(roster(connect(shipping)).next().getFull()).isFalse();
     }
 
     @Test

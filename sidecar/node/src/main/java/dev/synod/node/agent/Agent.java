@@ -110,8 +110,8 @@ public final class Agent implements ServedApi, AutoCloseable {
     }
 
     /**
-     * Whether a member has ever accepted a connection of this agent, which proves its addresses and its
-     * certificate. Any thread may call it.
+     * Whether a member has ever accepted this agent, which proves its addresses and its certificate, and that
+     * there is room for it. Any thread may call it.
      */
     public boolean wasAnswered() {
         return upstream.wasAnswered();

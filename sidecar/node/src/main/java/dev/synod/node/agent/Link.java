@@ -74,10 +74,16 @@ public final class Link {
         ask(HealthGrpc.getWatchMethod(), READY,
                 health -> events
                         .accept(new LinkEvent.Reported(number, health.getStatus() == ServingStatus.SERVING)),
-                end -> events.accept(new LinkEvent.Broke(number, end)));
+                this::reportsEnded);
         ask(RosterServiceGrpc.getWatchRosterMethod(), WatchRosterRequest.getDefaultInstance(),
                 roster -> events.accept(new LinkEvent.Listed(number, roster(roster))),
-                end -> events.accept(new LinkEvent.Broke(number, end)));
+                this::reportsEnded);
+    }
+
+    private void reportsEnded(MemberRequest.End end) {
+        events.accept(LinkFailure.isFull(end.error())
+                ? new LinkEvent.Refused(number, end)
+                : new LinkEvent.Broke(number, end));
     }
 
     private ManagedChannel connect() {
@@ -125,7 +131,7 @@ public final class Link {
                         .map(voter -> new Target(voter.getName(),
                                 HostPort.literal(voter.getAddress()) == null ? "" : voter.getAddress()))
                         .toList(),
-                roster.getHealthy(), roster.getAgents(), roster.getCrowded());
+                roster.getHealthy(), roster.getAgents(), roster.getCrowded(), roster.getFull());
     }
 
     void probe(long probe) {

@@ -1,6 +1,8 @@
 package dev.synod.node.agent;
 
+import com.google.rpc.ErrorInfo;
 import dev.synod.agent.LinkEffect;
+import dev.synod.node.rpc.Errors;
 import io.grpc.Status;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
@@ -21,13 +23,16 @@ record LinkFailure(Reason reason, String text) {
             "it does not answer (check that it runs, and the network policies)");
     static final LinkFailure NOT_READY = new LinkFailure(Reason.NOT_READY,
             "it is not ready (it has no leader, is behind, or is stopping)");
+    static final LinkFailure FULL = new LinkFailure(Reason.FULL, """
+            it has no room for another agent (raise spec.agents.max of the cluster, or --max-agents of its \
+            members)""");
 
     /** Some messages of TLS contain all bytes that were received. */
     private static final int DETAIL_LENGTH_MAX = 300;
 
     /** The kinds of failures. The log reports each new one, and the metrics count them. */
     enum Reason {
-        CERTIFICATE, REFUSED, NO_ANSWER, BROKEN, NOT_READY, NO_ADDRESS;
+        CERTIFICATE, REFUSED, NO_ANSWER, BROKEN, NOT_READY, NO_ADDRESS, FULL;
 
         String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -43,6 +48,7 @@ record LinkFailure(Reason reason, String text) {
             case NO_ADDRESS -> NO_ADDRESS;
             case NO_ANSWER, BROKEN -> NO_ANSWER;
             case NOT_READY -> NOT_READY;
+            case FULL -> FULL;
             case NO_NEW_CALLS -> new LinkFailure(Reason.NO_ANSWER,
                     "new calls do not reach it (check proxies and network policies on the way)");
             case OTHER_CLUSTER -> new LinkFailure(Reason.NO_ADDRESS,
@@ -50,8 +56,17 @@ record LinkFailure(Reason reason, String text) {
         };
     }
 
+    /** Whether the error says that a member is at its limit of agents, or of their connections. */
+    static boolean isFull(Throwable error) {
+        ErrorInfo info = Errors.info(error);
+        return info != null && info.getReason().equals("CONNECTION_LIMIT");
+    }
+
     /** The failure that the error of a call shows. */
     static LinkFailure of(Throwable error) {
+        if (isFull(error)) {
+            return FULL;
+        }
         Status status = Status.fromThrowable(error);
         boolean isTls = status.getCode() == Status.Code.PERMISSION_DENIED
                 || status.getCode() == Status.Code.UNAUTHENTICATED;

@@ -68,7 +68,7 @@ public final class Upstream {
         return current;
     }
 
-    /** Whether a member has ever accepted a connection of this agent, even if it was not ready. */
+    /** Whether a member has ever had room for this agent, even if it was not ready. */
     boolean wasAnswered() {
         return wasAnswered;
     }
@@ -115,6 +115,7 @@ public final class Upstream {
             case LinkEffect.Open e -> open(e);
             case LinkEffect.Probe e -> Objects.requireNonNull(links.get(e.link())).probe(e.probe());
             case LinkEffect.Use e -> use(links.get(e.link()));
+            case LinkEffect.Accepted e -> wasAnswered = true;
             case LinkEffect.Retire e -> Objects.requireNonNull(links.remove(e.link())).retire();
             case LinkEffect.Close e -> Optional.ofNullable(links.remove(e.link())).ifPresent(Link::close);
             case LinkEffect.Unusable e -> outage.failed(e.name(), LinkFailure.of(e));
@@ -154,10 +155,7 @@ public final class Upstream {
 
     private void open(LinkEffect.Open open) {
         try {
-            links.put(open.link(), new Link(open.link(), open.target(), tls, eventLoop, event -> {
-                wasAnswered = wasAnswered || event instanceof LinkEvent.Reported;
-                events.accept(event);
-            }));
+            links.put(open.link(), new Link(open.link(), open.target(), tls, eventLoop, events));
         } catch (IllegalArgumentException invalidName) {
             events.accept(new LinkEvent.Broke(open.link(),
                     new MemberRequest.End(Status.UNAVAILABLE.withCause(invalidName), new Metadata())));

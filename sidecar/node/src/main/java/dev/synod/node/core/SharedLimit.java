@@ -122,6 +122,12 @@ public final class SharedLimit {
         return all.amount;
     }
 
+    /** Whether another client uses at least twice as much as the one with this first key. */
+    public boolean isSmall(Object name) {
+        Group own = all.parts.get(name);
+        return Use.rival(all, own == null ? 0 : own.amount) != null;
+    }
+
     /**
      * Returns a use that has taken nothing yet.
      *

@@ -371,7 +371,7 @@ public final class Errors {
     static StatusRuntimeException tooManyAgents(int bound) {
         return connectionsFull(bound, """
                 this member serves %s agents, which is the maximum, and no other team has twice as many as \
-                this one; stop agents, or give the cluster more members""".formatted(bound));
+                this one; stop agents, or raise spec.agents.max or --max-agents""".formatted(bound));
     }
 
     static StatusRuntimeException tooManyPeers(int bound) {

@@ -54,6 +54,8 @@ final class LinkService extends TransportServiceGrpc.TransportServiceImplBase {
                     known.received(message.getFrame());
                 } else if (message.hasSlowness()) {
                     known.receivedSlowness(message.getSlowness());
+                } else if (message.hasAgentLoad()) {
+                    known.receivedAgents(message.getAgentLoad());
                 }
                 return;
             }

@@ -1,6 +1,7 @@
 package dev.synod.node.transport;
 
 import dev.synod.node.tls.NamedMember;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -24,6 +25,8 @@ final class PeerIdentity {
     static final Context.Key<SocketAddress> ADDRESS = Context.key("address");
     /** The address at which its connection has arrived. */
     static final Context.Key<SocketAddress> OWN_ADDRESS = Context.key("own address");
+    /** All that is known about its connection. */
+    static final Context.Key<Attributes> CONNECTION = Context.key("connection");
 
     private PeerIdentity() {}
 
@@ -35,8 +38,8 @@ final class PeerIdentity {
             NamedMember caller = NamedMember.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
             SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
             SocketAddress own = call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR);
-            Context context =
-                    Context.current().withValues(CALLER, caller, ADDRESS, address, OWN_ADDRESS, own);
+            Context context = Context.current().withValues(CALLER, caller, ADDRESS, address, OWN_ADDRESS, own,
+                    CONNECTION, call.getAttributes());
             return Contexts.interceptCall(context, call, headers, next);
         }
     }

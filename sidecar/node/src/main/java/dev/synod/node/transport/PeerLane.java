@@ -3,6 +3,7 @@ package dev.synod.node.transport;
 import com.google.protobuf.ByteString;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.tls.NamedMember;
+import dev.synod.transport.v1.AgentLoad;
 import dev.synod.transport.v1.ConnectRequest;
 import dev.synod.transport.v1.ConnectResponse;
 import dev.synod.transport.v1.Lane;
@@ -174,6 +175,16 @@ final class PeerLane {
             ownSlowness = message;
             own.onNext(ConnectRequest.newBuilder().setSlowness(message).build());
         }
+    }
+
+    void reportAgents() {
+        if (lane == Lane.LANE_CONSENSUS && state == State.OPEN && own != null && own.isReady()) {
+            own.onNext(ConnectRequest.newBuilder().setAgentLoad(links.agentLoad()).build());
+        }
+    }
+
+    void receivedAgents(AgentLoad load) {
+        links.receivedAgents(peer, load);
     }
 
     long queuedBytes() {
@@ -368,6 +379,7 @@ final class PeerLane {
         lastFailure = "";
         LOG.info("{} link to {} at {} is up", lane, peer, address);
         links.publishRoster();
+        reportAgents(); // a peer that has just started must not treat the cluster as empty
         flush();
     }
 

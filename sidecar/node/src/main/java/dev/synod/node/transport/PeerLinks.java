@@ -1,17 +1,21 @@
 package dev.synod.node.transport;
 
+import dev.synod.member.AgentRoom;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.loop.FrameSender;
 import dev.synod.node.tls.NamedMember;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
+import dev.synod.transport.v1.AgentLoad;
 import dev.synod.transport.v1.Hello;
 import dev.synod.transport.v1.Lane;
 import dev.synod.transport.v1.WatchRosterResponse;
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
@@ -20,6 +24,7 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -117,10 +122,38 @@ public final class PeerLinks implements FrameSender {
      * The service that agents call.
      *
      * @param isCrowded whether this member should attract no more than this number of agents
+     * @param teamOf the team of a connection. A small team needs no room, so that no team can shut out others
      */
-    public ServerServiceDefinition rosterService(IntPredicate isCrowded) {
-        roster.crowdedWhen(isCrowded);
+    public ServerServiceDefinition rosterService(IntPredicate isCrowded,
+            Function<Attributes, Object> teamOf) {
+        roster.judgeBy(isCrowded, teamOf);
         return ServerInterceptors.intercept(roster, new PeerIdentity.Incoming());
+    }
+
+    /** Sets the limit of agents, and adds their metrics. Call it before the first link. */
+    public void limitAgents(int agentsMax) {
+        roster.limit(agentsMax);
+        Gauge.builder("synod.member.agents", roster, RosterService::agents)
+                .description("agents that are connected to this member").register(registry);
+        Gauge.builder("synod.member.agents.max", () -> agentsMax)
+                .description("most agents that this member serves").register(registry);
+    }
+
+    /** Notifies the peers of the agents of this member. Must be called every two seconds. */
+    public void reportAgents() {
+        roster.room().review(roster.agents(), System.nanoTime());
+        peers.values().forEach(peer -> peer.consensus().reportAgents());
+    }
+
+    AgentLoad agentLoad() {
+        AgentRoom.Load load = roster.room().load(roster.agents(), System.nanoTime());
+        return AgentLoad.newBuilder().setAgents(load.agents()).setLimit(load.limit())
+                .setWasFull(load.wasFull()).build();
+    }
+
+    void receivedAgents(UUID peer, AgentLoad load) {
+        roster.room().reported(peer, new AgentRoom.Load(load.getAgents(), load.getLimit(), load.getWasFull()),
+                System.nanoTime());
     }
 
     /** Sets the address of the port for peers, which this member announces. Call it before the first link. */
@@ -176,6 +209,9 @@ public final class PeerLinks implements FrameSender {
         identity = new Identity(cluster, self);
         configuration = now;
         belonging.configured(now);
+        List<UUID> voters = new ArrayList<>(now.voters().stream().map(MemberRef::uuid).toList());
+        boolean isVoter = voters.remove(self);
+        roster.room().configured(isVoter ? voters : List.of(), System.nanoTime());
         for (MemberRef member : now.everyone()) {
             if (!member.uuid().equals(self)) {
                 HostPort address = HostPort.parse(member.address());

@@ -1,9 +1,12 @@
 package dev.synod.node.transport;
 
+import dev.synod.member.AgentRoom;
 import dev.synod.node.core.HostPort;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
 import dev.synod.transport.v1.WatchRosterResponse;
+import io.grpc.Attributes;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -11,19 +14,40 @@ import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reports to agents where the voters are. Used on the event loop. */
+/** Reports to agents where the voters are, and whether there is room for them. Used on the event loop. */
 final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     /** One for each connection, whose number the port limits. */
     private final Map<SocketAddress, Watcher> watchers = new HashMap<>();
+    /** Only counts the watchers of each team. */
+    private final SharedLimit teams = new SharedLimit(Integer.MAX_VALUE);
     private WatchRosterResponse roster = WatchRosterResponse.getDefaultInstance();
     private String ownName = "";
     private IntPredicate isCrowded = agents -> false;
+    private Function<Attributes, Object> teamOf = connection -> "";
+    private AgentRoom room = new AgentRoom(Integer.MAX_VALUE);
 
-    void crowdedWhen(IntPredicate withAgents) {
-        isCrowded = withAgents;
+    /** See {@link PeerLinks#limitAgents}. */
+    void limit(int agentsMax) {
+        room = new AgentRoom(agentsMax);
+    }
+
+    /** See {@link PeerLinks#rosterService}. */
+    void judgeBy(IntPredicate crowded, Function<Attributes, Object> team) {
+        isCrowded = crowded;
+        teamOf = team;
+    }
+
+    AgentRoom room() {
+        return room;
+    }
+
+    /** The number of links that agents have to this member. */
+    int agents() {
+        return watchers.size();
     }
 
     /**
@@ -43,13 +67,19 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     public void watchRoster(WatchRosterRequest request, StreamObserver<WatchRosterResponse> responses) {
         var stream = (ServerCallStreamObserver<WatchRosterResponse>) responses;
         SocketAddress agent = PeerIdentity.ADDRESS.get();
-        var watcher = new Watcher(stream, HostPort.text(PeerIdentity.OWN_ADDRESS.get()));
+        var watcher = new Watcher(stream, HostPort.text(PeerIdentity.OWN_ADDRESS.get()),
+                teamOf.apply(PeerIdentity.CONNECTION.get()));
         if (watchers.putIfAbsent(agent, watcher) != null) {
             stream.onError(Status.RESOURCE_EXHAUSTED
                     .withDescription("this connection already watches the roster").asException());
             return;
         }
-        stream.setOnCancelHandler(() -> watchers.remove(agent));
+        SharedLimit.Use counted = teams.use(List.of(watcher.team), null);
+        counted.take(1);
+        stream.setOnCancelHandler(() -> {
+            watchers.remove(agent);
+            counted.release();
+        });
         stream.setOnReadyHandler(watcher::send);
         watcher.send();
     }
@@ -58,18 +88,21 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     private final class Watcher {
         private final ServerCallStreamObserver<WatchRosterResponse> stream;
         private final String ownAddress;
+        private final Object team;
         private @Nullable WatchRosterResponse sent;
 
-        Watcher(ServerCallStreamObserver<WatchRosterResponse> stream, String ownAddress) {
+        Watcher(ServerCallStreamObserver<WatchRosterResponse> stream, String ownAddress, Object team) {
             this.stream = stream;
             this.ownAddress = ownAddress;
+            this.team = team;
         }
 
         void send() {
             if (stream.isReady() && roster != sent) {
                 sent = roster;
                 var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size())
-                        .setCrowded(isCrowded.test(watchers.size()));
+                        .setCrowded(isCrowded.test(watchers.size()))
+                        .setFull(room.isFull(watchers.size(), System.nanoTime()) && !teams.isSmall(team));
                 message.getVotersBuilderList().stream().filter(voter -> voter.getName().equals(ownName))
                         .forEach(voter -> voter.setAddress(ownAddress));
                 stream.onNext(message.build());

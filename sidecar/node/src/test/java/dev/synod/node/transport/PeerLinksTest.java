@@ -322,7 +322,8 @@ final class PeerLinksTest {
             await().atMost(PATIENCE).until(() -> two.frames.size() == sent.size());
         }
         assertThat(two.frames.equals(sent)).isTrue();
-        assertThat(two.messages).hasValue(1);
+        await().atMost(PATIENCE).until(() -> two.messages.get() >= 2);
+        assertThat(two.messages).as("the hello, and the number of agents").hasValue(2);
     }
 
     /** The first frame waits only for the flush, so it must not use up the queue. */
@@ -447,7 +448,7 @@ final class PeerLinksTest {
         one.send(older, "first");
         one.send(older, "second");
         await().atMost(PATIENCE).until(() -> older.frames.equals(List.of("first", "second")));
-        assertThat(older.messages).hasValue(3);
+        assertThat(older.messages).as("the hello, the number of agents, and the frames").hasValue(4);
     }
 
     @Test

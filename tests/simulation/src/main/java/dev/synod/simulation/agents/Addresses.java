@@ -63,6 +63,11 @@ final class Addresses {
         running.forEach(member -> member.port().reportChanges());
     }
 
+    /** The time of the members, for their limits of agents. */
+    long nowNanos() {
+        return pods.outside().facts().nowNanos();
+    }
+
     @Nullable
     MemberFrontend at(String address) {
         return running.stream().filter(member -> member.port().address().equals(address)).findFirst()
@@ -70,11 +75,11 @@ final class Addresses {
     }
 
     /** The roster of a member, with this number of agents. */
-    Roster roster(MemberFrontend of, int agents) {
+    Roster roster(MemberFrontend of, int agents, boolean crowded, boolean full) {
         List<Target> voters = running.stream()
                 .map(member -> new Target(member.toString(), member.port().address())).toList();
         return new Roster("ours", of.toString(), of.port().address(), voters,
-                voters.stream().noneMatch(voter -> voter.address().isEmpty()), agents, false);
+                voters.stream().noneMatch(voter -> voter.address().isEmpty()), agents, crowded, full);
     }
 
     void lookUp(Pod pod, String name, Consumer<List<String>> result) {

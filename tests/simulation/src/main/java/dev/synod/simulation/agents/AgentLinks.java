@@ -4,6 +4,7 @@ import dev.synod.agent.AgentEvent;
 import dev.synod.agent.AgentEvent.Ending;
 import dev.synod.agent.LinkEffect;
 import dev.synod.agent.LinkEvent;
+import dev.synod.agent.Obstacle;
 import dev.synod.agent.Roster;
 import dev.synod.simulation.check.Violation;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class AgentLinks {
     static final String MOVES = "agent moves voluntarily";
     static final String STRANGER = "agent meets another cluster";
+    static final String REFUSED = "new agent finds no room";
 
     private static final long NEAR_NANOS = 50_000;
     private static final long FAR_NANOS = 500_000;
@@ -36,6 +38,10 @@ final class AgentLinks {
         this.pod = pod;
         this.zone = pods.random().below(pods.zones());
         this.events = events;
+    }
+
+    boolean hasMember() {
+        return used != null;
     }
 
     boolean isInOwnZone() {
@@ -88,7 +94,8 @@ final class AgentLinks {
                 moves++;
                 pods.count(MOVES);
             }
-            case LinkEffect.Unusable _,LinkEffect.RoundFailed _ -> {}
+            case LinkEffect.Unusable e when e.obstacle() == Obstacle.FULL -> pods.count(REFUSED);
+            case LinkEffect.Unusable _,LinkEffect.RoundFailed _,LinkEffect.Accepted _ -> {}
         }
     }
 
@@ -113,7 +120,7 @@ final class AgentLinks {
                 && pods.random().chance(0.7)) {
             pods.count(STRANGER);
             later(new LinkEvent.Listed(number,
-                    new Roster("theirs", "m0", address, List.of(), true, 1, false)));
+                    new Roster("theirs", "m0", address, List.of(), true, 1, false, false)));
             later(new LinkEvent.Reported(number, true));
         }
     }
@@ -174,6 +181,7 @@ final class AgentLinks {
                     events.accept(new LinkEvent.Listed(number, f.roster()));
                     events.accept(new LinkEvent.Reported(number, f.ready()));
                 }
+                case Frame.Refused f -> events.accept(new LinkEvent.Refused(number, BROKEN));
                 case Frame.Ping f -> events.accept(new LinkEvent.ProbeAnswered(number, f.probe()));
                 case Frame.Message f -> events.accept(new AgentEvent.Heard(f.id(), 0, f.message()));
                 case Frame.Generation f -> {

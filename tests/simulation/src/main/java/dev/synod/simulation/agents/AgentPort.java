@@ -1,8 +1,10 @@
 package dev.synod.simulation.agents;
 
+import dev.synod.member.AgentRoom;
 import dev.synod.member.Member;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ final class AgentPort {
     private String address;
     private boolean isDraining;
     private Frame.@Nullable Report last;
+    private int agentsMax = Integer.MAX_VALUE;
+    private AgentRoom room = new AgentRoom(agentsMax);
 
     AgentPort(MemberFrontend member, Addresses addresses) {
         this.member = member;
@@ -44,9 +48,46 @@ final class AgentPort {
     void moveTo(String now) {
         address = now;
         isDraining = false;
+        if (!now.isEmpty() && agentsMax != Integer.MAX_VALUE) {
+            limitAgents(agentsMax);
+            addresses.running().forEach(peer -> peer.port().reportLoad()); // as when their links open
+        }
+    }
+
+    /** Begins as a new process with this limit, which knows nothing about the agents of its peers. */
+    void limitAgents(int max) {
+        agentsMax = max;
+        room = new AgentRoom(max);
+        room.configured(peers().stream().map(AgentPort::id).toList(), addresses.nowNanos());
+    }
+
+    /** Sends the load to the peers, unless the pod is gone. */
+    void reportLoad() {
+        if (!address.isEmpty()) {
+            long nowNanos = addresses.nowNanos();
+            room.review(agents(), nowNanos);
+            peers().forEach(peer -> peer.room.reported(id(), room.load(agents(), nowNanos), nowNanos));
+        }
+    }
+
+    private List<AgentPort> peers() {
+        return addresses.running().stream().map(MemberFrontend::port).filter(port -> port != this).toList();
+    }
+
+    private UUID id() {
+        return new UUID(0, addresses.running().indexOf(member));
+    }
+
+    private int agents() {
+        watchers.removeIf(socket -> !socket.isOpen());
+        return watchers.size();
     }
 
     void watch(Socket agent) {
+        if (agents() >= agentsMax) {
+            agent.send(new Frame.Refused());
+            return;
+        }
         watchers.add(agent);
         send(List.of(agent));
     }
@@ -56,7 +97,7 @@ final class AgentPort {
     }
 
     void reportChanges() {
-        Frame.Report now = report(0);
+        Frame.Report now = report(0, false);
         if (!now.equals(last)) {
             last = now;
             member.run(() -> send(watchers));
@@ -64,16 +105,16 @@ final class AgentPort {
     }
 
     private void send(List<Socket> agents) {
-        watchers.removeIf(socket -> !socket.isOpen());
-        agents.forEach(agent -> agent.send(report(watchers.size())));
-        if (!report(0).equals(last)) {
+        int count = agents();
+        agents.forEach(agent -> agent.send(report(count, room.isFull(count, addresses.nowNanos()))));
+        if (!report(0, false).equals(last)) {
             last = null; // a change that is undone before the next look must be reported too
         }
     }
 
-    private Frame.Report report(int agents) {
+    private Frame.Report report(int agents, boolean full) {
         Member running = member.running();
         return new Frame.Report(running != null && running.ready() && !isDraining,
-                addresses.roster(member, agents));
+                addresses.roster(member, agents, 2 * agents > agentsMax, full));
     }
 }

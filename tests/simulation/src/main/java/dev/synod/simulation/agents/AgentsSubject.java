@@ -157,7 +157,8 @@ public final class AgentsSubject implements Subject {
     public List<String> effects() {
         if (theme == Theme.REACH) {
             List<String> effects = new ArrayList<>(ReachFaults.EPISODES);
-            effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES, AgentProcess.CONTINUES));
+            effects.addAll(List.of(Addresses.LOST, Addresses.SLOW, AgentLinks.MOVES, AgentProcess.CONTINUES,
+                    AgentLinks.REFUSED));
             return effects;
         }
         if (theme == Theme.HOLDS) {

@@ -90,6 +90,9 @@ sealed interface Frame {
 
     record Report(boolean ready, Roster roster) implements Frame {}
 
+    /** The member is at its limit of agents. */
+    record Refused() implements Frame {}
+
     record Message(long id, SessionMessage message) implements Frame {}
 
     /** The content of {@link SessionMessage.ClaimLost}. */

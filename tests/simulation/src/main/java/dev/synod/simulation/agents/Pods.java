@@ -172,7 +172,7 @@ final class Pods {
         return new Pod(outside, kind + "-" + ++lastNumber);
     }
 
-    private void startAgent() {
+    void startAgent() {
         List<String> names = theme == Theme.REACH && random().chance(0.5)
                 ? List.of("m0", "m1", "m2")
                 : List.of(Addresses.ALL);

@@ -2,7 +2,10 @@ package dev.synod.simulation.agents;
 
 import java.util.List;
 
-/** The faults of {@link Theme#REACH}: one episode at a time, while DNS is bad. Then nothing changes. */
+/**
+ * The faults of {@link Theme#REACH}: one episode at a time, while DNS is bad. Then nothing changes. In some
+ * runs, members have a low limit of agents, and more agents arrive than the cluster has room for.
+ */
 final class ReachFaults {
     private static final String NODE_FAILS = "node of a member fails";
     private static final String ROLLOUT = "members get new addresses";
@@ -12,21 +15,60 @@ final class ReachFaults {
 
     private static final long MILLISECOND_NANOS = 1_000_000;
     private static final long FIRST_MILLIS = 12_000;
+    /** After this time, a crowd has filled the cluster, and the voters know it. */
+    private static final long FILLED_MILLIS = 17_000;
     private static final long LAST_MILLIS = 45_000;
+    private static final int MEMBER_AGENTS_MAX = 6;
+    /** The agents that two of the three members can serve. */
+    static final int AGENTS_MAX = 2 * MEMBER_AGENTS_MAX;
+    private static final int NEWCOMERS = 16;
 
     private final Pods pods;
     private long calmFromNanos;
     private int episodes;
+    private boolean isCrowded;
 
     ReachFaults(Pods pods) {
         this.pods = pods;
     }
 
     void begin() {
-        pods.after(FIRST_MILLIS, () -> {
+        isCrowded = pods.random().child("crowd").chance(0.25);
+        if (isCrowded) {
+            crowd();
+        } else {
+            strikeAfter(FIRST_MILLIS);
+        }
+    }
+
+    private void strikeAfter(long millis) {
+        pods.after(millis, () -> {
             pods.addresses().degrade(pods.any(List.of(0.3, 0.5, 1.0)), pods.random().chance(0.5));
             strike();
         });
+    }
+
+    boolean isCrowded() {
+        return isCrowded;
+    }
+
+    /** The agents of the applications come first. */
+    private void crowd() {
+        if (pods.agents().stream().anyMatch(agent -> !agent.links().hasMember())) {
+            pods.after(1_000, this::crowd);
+            return;
+        }
+        strikeAfter(FILLED_MILLIS);
+        pods.addresses().running().forEach(member -> member.port().limitAgents(MEMBER_AGENTS_MAX));
+        pods.addresses().running().forEach(this::reportLoad);
+        for (int i = 0; i < NEWCOMERS; i++) {
+            pods.after(i * 400L + pods.random().below(400), pods::startAgent);
+        }
+    }
+
+    private void reportLoad(MemberFrontend member) {
+        member.port().reportLoad();
+        pods.after(pods.random().between(1_900, 2_100), () -> reportLoad(member));
     }
 
     /** The time since the last episode has ended; negative during one. */
@@ -42,7 +84,8 @@ final class ReachFaults {
         if (pods.outside().facts().nowNanos() > LAST_MILLIS * MILLISECOND_NANOS) {
             return;
         }
-        String episode = pods.any(EPISODES);
+        // An agent that is cut off for long loses its place to a newcomer.
+        String episode = pods.any(isCrowded ? List.of(NODE_FAILS, ROLLOUT) : EPISODES);
         AgentProcess agent = pods.any(pods.servingAgents());
         pods.count(episode);
         pods.outside().note(EPISODES.indexOf(episode), () -> "!! " + episode + "; " + agent.host());

@@ -1,6 +1,7 @@
 package dev.synod.simulation.agents;
 
 import dev.synod.simulation.check.Violation;
+import dev.synod.simulation.port.Knob;
 import dev.synod.simulation.port.Oracle;
 import dev.synod.simulation.port.ProgramView;
 import dev.synod.state.StateEvent;
@@ -16,9 +17,11 @@ import java.util.function.Supplier;
  * <ul>
  *   <li><em>reaches</em>: no application loses its guarantee, unless its agent can open no connection.
  *   <li><em>frees</em>: even then, a released lock is free within two TTLs.
- *   <li><em>near</em>: an agent without calls returns to its own zone.
+ *   <li><em>near</em>: an agent without calls returns to its own zone, unless a crowd has filled it.
  *   <li><em>settles</em>: between two episodes, an agent moves voluntarily at most twice.
  *   <li><em>place</em>: without a fault, no worker loses its place in a queue.
+ *   <li><em>room</em>: a crowd gets only as many places as remain when a member fails.
+ *   <li><em>keeps</em>: in a crowd, an agent that was served is never without a member for a whole TTL.
  * </ul>
  *
  * {@link AgentProcess} checks that a move fails no call, and {@link AgentLinks} that no stranger is used.
@@ -35,6 +38,8 @@ final class ReachOracle implements Oracle {
     private final Set<Application> guaranteed = new HashSet<>();
     private final Set<Application> excused = new HashSet<>();
     private final Map<AgentProcess, Integer> earlierMoves = new HashMap<>();
+    /** When each agent that was ever served last had a member. */
+    private final Map<AgentProcess, Long> servedNanos = new HashMap<>();
     private int episodes;
     private long nowNanos;
 
@@ -55,10 +60,22 @@ final class ReachOracle implements Oracle {
             episodes = all.reachFaults().episodes();
             earlierMoves.clear();
         }
-        all.agents().forEach(this::checkMoves);
+        all.agents().forEach(all.reachFaults().isCrowded() ? this::checkRoom : this::checkMoves);
         for (Application application : all.applications()) {
             checkGuarantee(application);
             application.workers().forEach(worker -> checkRelease(worker, application.ttlNanos()));
+        }
+    }
+
+    private void checkRoom(AgentProcess agent) {
+        if (agent.links().hasMember()) {
+            servedNanos.put(agent, nowNanos);
+        }
+        if (servedNanos.size() > ReachFaults.AGENTS_MAX) {
+            throw new Violation("room", agent.host() + " is served, but would not fit if a member failed");
+        }
+        if (nowNanos - servedNanos.getOrDefault(agent, nowNanos) > pods.get().knobs().get(Knob.SESSION_TTL)) {
+            throw new Violation("keeps", agent.host() + " was served, and has lost its place");
         }
     }
 
