@@ -191,7 +191,11 @@ final class Calls {
                 return true;
             }
             Session here = claimant == 0 ? null : agent.session(claimant);
-            if (agent.link() == 0 || here != null && !here.isAttached() || pauses()) {
+            if (agent.link() == 0) {
+                agent.links().hurry();
+                return false;
+            }
+            if (here != null && !here.isAttached() || pauses()) {
                 return false;
             }
             if (isContinued && !cluster.equals(agent.cluster())) {

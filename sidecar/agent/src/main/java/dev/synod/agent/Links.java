@@ -45,6 +45,8 @@ final class Links {
     private @Nullable Link trying;
     private long lastLink;
     private long delayNanos;
+    /** The earliest time for the first round after the loss of a member, until that round is due. */
+    private long restEndsNanos = Long.MAX_VALUE;
     /** Since when no new call has reached a member. */
     private long cutOffNanos = Long.MAX_VALUE;
 
@@ -154,6 +156,9 @@ final class Links {
             cutOffNanos = link.isInDoubt()
                     ? Math.min(cutOffNanos, agent.now().nanos() - times.beatNanos())
                     : Long.MAX_VALUE;
+            if (link.hasFailed()) {
+                hurry();
+            }
         }
         if (link.isBroken() || link.hasFailed() && link != used) {
             close(link);
@@ -212,9 +217,17 @@ final class Links {
         book.memberLost();
         tried.addAll(book.all()); // they wait for the round
         reportUnusable(link);
-        nextRound.set(agent.afterAbout(
-                link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos() + crowdNanos() / 2));
+        restEndsNanos = agent.afterAbout(link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos());
+        nextRound.set(restEndsNanos + (link.hasFailed() ? 0 : crowdNanos() / 2));
         agent.linkChanged();
+    }
+
+    /** A call waits, or the member will not return. So the agent rests no longer than in a small cluster. */
+    void hurry() {
+        if (restEndsNanos != Long.MAX_VALUE) {
+            nextRound.set(restEndsNanos);
+            restEndsNanos = Long.MAX_VALUE;
+        }
     }
 
     private long crowdNanos() {
@@ -222,6 +235,7 @@ final class Links {
     }
 
     private void beginRound() {
+        restEndsNanos = Long.MAX_VALUE;
         if (isRefused) {
             book.memberLost(); // earlier lookups are too old to show that the cluster was restored
         }
@@ -316,6 +330,7 @@ final class Links {
     }
 
     private void endSearch() {
+        restEndsNanos = Long.MAX_VALUE;
         nextRound.clear();
         turn.clear();
         tried.clear();

@@ -33,6 +33,33 @@ final class CrowdTest {
     }
 
     @Test
+    void aWaitingCallEndsThatWait() {
+        ScriptedAgent agent = startAmong(3_000);
+        network.own().ready = false;
+        network.report();
+        agent.pass(0);
+
+        agent.happens(new AgentEvent.Called(2, AgentEvent.Repetition.HARMFUL, 0, Long.MAX_VALUE, false));
+        agent.pass(SECOND / 2);
+
+        assertThat(agent.all(AgentEffect.Forward.class)).hasSize(1);
+    }
+
+    @Test
+    void soDoesTheEndOfTheMember() {
+        ScriptedAgent agent = startAmong(3_000);
+        ScriptedNetwork.Member stopping = network.own();
+        stopping.ready = false;
+        network.report();
+        agent.pass(0);
+
+        network.kill(stopping);
+        agent.pass(SECOND / 2);
+
+        assertThat(network.own().ready).isTrue();
+    }
+
+    @Test
     void itLeavesADeadMemberAtOnceAndWaitsLongerForTheNextOne() {
         ScriptedAgent agent = startAmong(3_000);
         network.others().forEach(member -> member.answersProbes = false);

@@ -104,9 +104,6 @@ final class Claims extends Part {
         }
     }
 
-    /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
-    private static final int CLAIMS_MAX = 20_480;
-
     private final MemberContext context;
     private final Proposals proposals;
     private final Attachments attachments;
@@ -177,7 +174,7 @@ final class Claims extends Part {
 
     private boolean enter(Claim claim) {
         boolean attached = attachments.status(claim.session()) != null;
-        if (!attached || byId.size() >= CLAIMS_MAX) {
+        if (!attached || byId.size() >= context.options.claimsMax()) {
             Failure reason = attached ? Failure.BUSY : Failure.SESSION_NOT_ATTACHED;
             context.out().answer(claim.id, new Answer.Failed(reason, false));
             return false;

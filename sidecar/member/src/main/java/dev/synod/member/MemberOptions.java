@@ -76,6 +76,16 @@ public record MemberOptions(
                 3 * SECOND_NANOS, Level.FLOOR, Level.KNOWN, 600 * SECOND_NANOS, Limits.STATE_BYTES_MAX);
     }
 
+    /** The most watches at a time (I18). The ports let in fewer, because only they know the clients. */
+    public int watchesMax() {
+        return 2 * Math.max(waitingMax, DEFAULT.waitingMax);
+    }
+
+    /** The most waits for locks and campaigns at a time (I18). The ports let in fewer of them too. */
+    public int claimsMax() {
+        return 2 * watchesMax();
+    }
+
     /** These options for a member that supports other levels, or has memory for a state of another size. */
     public MemberOptions knowing(int levelsMax, long afterNanos, long stateBytesHeld) {
         return knowing(levelMin, levelsMax, afterNanos, stateBytesHeld);

@@ -92,9 +92,6 @@ final class Watches extends Part {
     /** More deletions of short keys would exceed the largest message that the Java client accepts. */
     private static final int EVENTS_LARGEST = 500_000;
 
-    /** Maximum number at a time (I18). The ports let in fewer, because only they know the clients. */
-    private static final int WATCHES_MAX = 10_240;
-
     /**
      * Each watch of a group gets the whole group. So the time between two messages grows with the number of
      * these watches, by this much for each.
@@ -145,7 +142,7 @@ final class Watches extends Part {
             context.out().tell(new WatchNotice.Ended(event.id(), Failure.UNAVAILABLE, 0));
             return;
         }
-        if (watches.size() >= WATCHES_MAX) {
+        if (watches.size() >= context.options.watchesMax()) {
             context.out().tell(new WatchNotice.Ended(event.id(), Failure.BUSY, 0));
             return;
         }

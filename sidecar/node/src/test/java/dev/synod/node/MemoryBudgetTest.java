@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.synod.member.MemberOptions;
+import dev.synod.node.core.SharedLimit;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.HeapPart;
 import dev.synod.node.rpc.CallLimits;
@@ -134,6 +135,9 @@ final class MemoryBudgetTest {
         assertThat(limits.callsMax()).isGreaterThan(4 * agents);
         MemberOptions member = MemoryBudget.memberOptions(settings);
         assertThat(member.waitingMax()).isGreaterThan(limits.callsOfKindMax());
+        assertThat(member.watchesMax()).as("watches of jobs, and others")
+                .isGreaterThan(2 * SharedLimit.withReserve(limits.callsOfKindMax()));
+        assertThat(member.claimsMax()).isGreaterThan(SharedLimit.withReserve(limits.callsMax()));
         assertThat(member.paxos().readsMax()).isGreaterThanOrEqualTo(limits.callsOfKindMax());
     }
 

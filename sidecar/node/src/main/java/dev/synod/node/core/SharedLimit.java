@@ -122,10 +122,11 @@ public final class SharedLimit {
         return all.amount;
     }
 
-    /** Whether another client uses at least twice as much as the one with this first key. */
-    public boolean isSmall(Object name) {
+    /** Whether another client uses more than all others together, and twice as much as this one. */
+    public boolean isCrowdedOut(Object name) {
         Group own = all.parts.get(name);
-        return Use.rival(all, own == null ? 0 : own.amount) != null;
+        Group rival = Use.rival(all, own == null ? 0 : own.amount);
+        return rival != null && 2 * rival.amount > all.amount;
     }
 
     /**

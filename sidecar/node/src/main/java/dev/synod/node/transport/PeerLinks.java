@@ -122,7 +122,7 @@ public final class PeerLinks implements FrameSender {
      * The service that agents call.
      *
      * @param isCrowded whether this member should attract no more than this number of agents
-     * @param teamOf the team of a connection. A small team needs no room, so that no team can shut out others
+     * @param teamOf the team of a connection. If one team has filled the member, the others need no room
      */
     public ServerServiceDefinition rosterService(IntPredicate isCrowded,
             Function<Attributes, Object> teamOf) {

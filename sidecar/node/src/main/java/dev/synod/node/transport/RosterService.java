@@ -102,7 +102,8 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
                 sent = roster;
                 var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size())
                         .setCrowded(isCrowded.test(watchers.size()))
-                        .setFull(room.isFull(watchers.size(), System.nanoTime()) && !teams.isSmall(team));
+                        .setFull(room.isFull(watchers.size(), System.nanoTime())
+                                && !teams.isCrowdedOut(team));
                 message.getVotersBuilderList().stream().filter(voter -> voter.getName().equals(ownName))
                         .forEach(voter -> voter.setAddress(ownAddress));
                 stream.onNext(message.build());

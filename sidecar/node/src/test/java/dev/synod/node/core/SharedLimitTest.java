@@ -33,6 +33,18 @@ final class SharedLimitTest {
     }
 
     @Test
+    void onlyAClientThatUsesMoreThanAllOthersCrowdsThemOut() {
+        take("large", 1, 8);
+        take("a", 1, 4);
+        assertThat(limit.isCrowdedOut("a")).isTrue();
+        assertThat(limit.isCrowdedOut("large")).isFalse();
+
+        take("b", 1, 4);
+        assertThat(limit.isCrowdedOut("a")).isFalse();
+        assertThat(limit.isCrowdedOut("new")).isFalse();
+    }
+
+    @Test
     void aClientWithFewUsesPassesWithoutEndingAny() {
         fill("a", 1);
 
