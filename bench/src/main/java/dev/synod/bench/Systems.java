@@ -78,7 +78,8 @@ final class Systems {
     }
 
     /** @param variables the environment of Synod's members */
-    private List<Cluster> createWith(String name, List<String> variables, boolean slowDisks) throws Exception {
+    private List<Cluster> createWith(String name, List<String> variables, boolean slowDisks)
+            throws Exception {
         Path folder = work.resolve(name);
         List<Cluster> clusters = new ArrayList<>();
         if (options.systems().contains("synod")) {

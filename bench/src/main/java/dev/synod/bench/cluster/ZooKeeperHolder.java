@@ -75,7 +75,8 @@ final class ZooKeeperHolder implements Holder {
     private void attach(Socket to) throws IOException {
         to.setTcpNoDelay(true);
         to.setSoTimeout(SESSION_MILLIS);
-        send(to, new ConnectRequest(0, 0, SESSION_MILLIS, session.getSessionId(), session.getPasswd(), false));
+        send(to, new ConnectRequest(0, 0, SESSION_MILLIS, session.getSessionId(), session.getPasswd(),
+                false));
         session = receive(to, new ConnectResponse());
         if (session.getTimeOut() == 0) {
             renewals.lost();

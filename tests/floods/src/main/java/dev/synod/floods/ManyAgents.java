@@ -48,7 +48,8 @@ final class ManyAgents {
         while (agents.size() < count) {
             await("agents to hold a lock", STARTING_MAX - 1, agent -> agent.held().isDone());
             agents.add(
-                    new SimulatedAgent(members.flooded(), certificate, loops.next(), "lock-" + agents.size()));
+                    new SimulatedAgent(members.flooded(), certificate, loops.next(),
+                            "lock-" + agents.size()));
         }
         await("agents to hold a lock", 0, agent -> agent.held().isDone());
     }

@@ -81,7 +81,8 @@ public final class SimulatedAgent implements AutoCloseable {
                 .map(member -> Objects.requireNonNull(HostPort.parse(member.peerAddress())).unresolved())
                 .toList());
         PeerSecurity security = PeerSecurity.of(
-                new CertificateFiles(certificate.certificate(), certificate.key(), certificate.certificate()));
+                new CertificateFiles(certificate.certificate(), certificate.key(),
+                        certificate.certificate()));
         this.agent = new Agent(ApiSettings.of("floods", "agent", null), addresses, security::client, loop);
         this.loop = loop;
         this.lock = lock;

@@ -2,7 +2,6 @@ package dev.synod.node.agent;
 
 import com.google.protobuf.UnsafeByteOperations;
 import dev.synod.agent.AgentEffect;
-import dev.synod.agent.AgentEvent;
 import dev.synod.agent.Opaque;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
