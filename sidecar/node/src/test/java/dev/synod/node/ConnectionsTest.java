@@ -104,7 +104,7 @@ final class ConnectionsTest {
             Shown shown = Shown.of(() -> call(served.connect(agents.getPort())));
 
             assertThat(shown.reason()).isEqualTo("CONNECTION_LIMIT");
-            assertThat(shown.text()).contains("serves 8 agents", "more members");
+            assertThat(shown.text()).contains("serves 8 agents", "--max-agents");
             watch(served.connect(server.getPort()));
         } finally {
             agents.shutdownNow();

@@ -53,9 +53,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The code of a real agent without its ports, and an application that holds one lock with the default TTL. The
- * application calls the agent without a socket, so that one process can run thousands. Everything runs on the
- * event loop of the agent; other threads may call the public methods.
+ * The code of a real agent without its ports, and an application that holds one lock with the default TTL.
+ * The application calls the agent without a socket, so that one process can run thousands. Everything runs on
+ * the event loop of the agent; other threads may call the public methods.
  */
 public final class SimulatedAgent implements AutoCloseable {
     private static final Duration TTL = Duration.ofSeconds(10);

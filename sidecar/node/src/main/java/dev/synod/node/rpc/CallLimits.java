@@ -1,6 +1,5 @@
 package dev.synod.node.rpc;
 
-import dev.synod.spec.SidecarMemory;
 import java.time.Duration;
 
 /**
@@ -50,6 +49,9 @@ public record CallLimits(
     /** The same for all kinds: two watches, the watch of a job, and a wait for a lock. */
     private static final int CALLS_OF_AGENT = 4;
 
+    /** The agents for which the smallest limits are enough. */
+    private static final int AGENTS_OF_BASE = CALLS_OF_KIND_MAX / CALLS_OF_KIND_OF_AGENT;
+
     /** The limit for the calls of the HTTP API, without releases and streams. */
     public static final int HTTP_CALLS_MAX = 128;
 
@@ -69,7 +71,7 @@ public record CallLimits(
     public static final int HOLD_BYTES = 2 << 20;
 
     /** The limits of a process whose front ends take none of this memory. */
-    public static final CallLimits DEFAULT = of(SidecarMemory.AGENTS_DEFAULT, 0, 8 << 20);
+    public static final CallLimits DEFAULT = of(AGENTS_OF_BASE, 0, 8 << 20);
 
     /**
      * The limits of a member.
@@ -80,7 +82,7 @@ public record CallLimits(
     public static CallLimits of(int agents, int takenBytes, int heldBytesMax) {
         int agentsMax = OpenFiles.agents(agents);
         return new CallLimits(OpenFiles.connections(1_024, 4), agentsMax, 32, 256, 4_096,
-                16_384 + CALLS_OF_AGENT * SidecarMemory.aboveDefault(agentsMax), 1_000, 4 << 20,
+                16_384 + CALLS_OF_AGENT * Math.max(0, agentsMax - AGENTS_OF_BASE), 1_000, 4 << 20,
                 HEAP_BYTES - HTTP_BYTES - takenBytes, 6 << 20, heldBytesMax, HEAP_BYTES,
                 Duration.ofSeconds(5));
     }
@@ -100,7 +102,7 @@ public record CallLimits(
 
     /** The same at a member with this limit for agents. */
     public static int callsOfKindMax(int agents) {
-        return CALLS_OF_KIND_MAX + CALLS_OF_KIND_OF_AGENT * SidecarMemory.aboveDefault(agents);
+        return Math.max(CALLS_OF_KIND_MAX, CALLS_OF_KIND_OF_AGENT * agents);
     }
 
     /**
