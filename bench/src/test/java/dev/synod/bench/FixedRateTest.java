@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.bench.cluster.Client;
 import dev.synod.bench.cluster.Cluster;
+import dev.synod.bench.cluster.Holder;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -107,6 +108,11 @@ final class FixedRateTest {
         @Override
         public AutoCloseable openSessions(int member, int count) {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Holder hold(String lock) {
+            throw new UnsupportedOperationException("a load with a fixed rate has no idle clients");
         }
 
         @Override
