@@ -120,9 +120,9 @@ public final class SessionKeyFilter {
         return connection;
     }
 
-    /** The number of a session of this client; 0 if none is found. */
+    /** The number of a session of this client, also in its {@link #nameInWatches watches}; 0 for none. */
     public long anySession() {
-        return connection.anySessionOf(application);
+        return connection.anySessionOf(application < MANY ? MANY - application : application);
     }
 
     public long application() {
