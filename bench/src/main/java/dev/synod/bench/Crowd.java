@@ -31,7 +31,7 @@ final class Crowd implements AutoCloseable {
 
     /** Connects the clients, and waits until each holds its lock. */
     void gather(int count) throws Exception {
-        Parallel.run(count, AT_ONCE, i -> holders.add(cluster.hold("lock-" + i)));
+        Parallel.run(count, AT_ONCE, i -> holders.add(cluster.openHolder("lock-" + i)));
     }
 
     /** The resident memory of the largest member. */

@@ -111,8 +111,8 @@ final class FixedRateTest {
         }
 
         @Override
-        public Holder hold(String lock) {
-            throw new UnsupportedOperationException("a load with a fixed rate has no idle clients");
+        public Holder openHolder(String lock) {
+            throw new UnsupportedOperationException();
         }
 
         @Override

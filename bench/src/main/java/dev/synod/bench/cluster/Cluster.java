@@ -65,7 +65,7 @@ public interface Cluster extends AutoCloseable {
     AutoCloseable openSessions(int member, int count) throws Exception;
 
     /** Connects the client of one more pod, and waits until it holds a lock of this name. Thread-safe. */
-    Holder hold(String lock) throws Exception;
+    Holder openHolder(String lock) throws Exception;
 
     /** Opens sessions over one connection at a time, and leaves them. They last for an hour. */
     void leaveSessions(int member, int count) throws Exception;

@@ -149,7 +149,7 @@ public final class EtcdCluster extends ProcessCluster {
     }
 
     @Override
-    public Holder hold(String lock) {
+    public Holder openHolder(String lock) {
         List<ManagedChannel> channels = shuffledMembers().stream().map(this::channel).toList();
         var client = new EtcdClient(channels.subList(0, 1), channels.subList(1, members()));
         client.lock(lock);

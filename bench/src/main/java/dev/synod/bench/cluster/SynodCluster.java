@@ -303,7 +303,7 @@ public final class SynodCluster implements Cluster {
     }
 
     @Override
-    public Holder hold(String lock) throws Exception {
+    public Holder openHolder(String lock) throws Exception {
         return new SynodHolder(members, (Certificate) credentials, lock);
     }
 

@@ -148,7 +148,7 @@ public final class ZooKeeperCluster extends ProcessCluster {
     }
 
     @Override
-    public Holder hold(String lock) throws IOException {
+    public Holder openHolder(String lock) throws IOException {
         return new ZooKeeperHolder(sockets,
                 shuffledMembers().stream().map(member -> firstPort + member).toList(), lock);
     }
