@@ -278,12 +278,12 @@ func (*KeyRange_Prefix) isKeyRange_Range() {}
 
 func (*KeyRange_Bounds_) isKeyRange_Range() {}
 
-// A condition on one key. A key that does not exist has no value, and 0 as its revisions and version.
+// A condition on one key, or on a prefix. A key that does not exist has no value, and 0 as its revisions and version.
 type Compare struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The key.
+	// The key; with prefix_unchanged_since, the prefix.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// How the stored value must compare to the given one. Not used with exists.
+	// How the stored value must compare to the given one. Not used with exists and prefix_unchanged_since.
 	Relation Relation `protobuf:"varint,2,opt,name=relation,proto3,enum=synod.coordination.v1.Relation" json:"relation,omitempty"`
 	// The given value; exactly one is set.
 	//
@@ -294,6 +294,7 @@ type Compare struct {
 	//	*Compare_Version
 	//	*Compare_Value
 	//	*Compare_Exists
+	//	*Compare_PrefixUnchangedSince
 	Given         isCompare_Given `protobuf_oneof:"given"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -395,6 +396,15 @@ func (x *Compare) GetExists() bool {
 	return false
 }
 
+func (x *Compare) GetPrefixUnchangedSince() int64 {
+	if x != nil {
+		if x, ok := x.Given.(*Compare_PrefixUnchangedSince); ok {
+			return x.PrefixUnchangedSince
+		}
+	}
+	return 0
+}
+
 type isCompare_Given interface {
 	isCompare_Given()
 }
@@ -424,6 +434,12 @@ type Compare_Exists struct {
 	Exists bool `protobuf:"varint,7,opt,name=exists,proto3,oneof"`
 }
 
+type Compare_PrefixUnchangedSince struct {
+	// Holds if no key with the prefix was put or deleted after this revision. Never holds if the revision is compacted,
+	// or in the future. Below level 7 of the data formats, a Commit with it is refused with MALFORMED.
+	PrefixUnchangedSince int64 `protobuf:"varint,8,opt,name=prefix_unchanged_since,json=prefixUnchangedSince,proto3,oneof"`
+}
+
 func (*Compare_CreateRevision) isCompare_Given() {}
 
 func (*Compare_ModRevision) isCompare_Given() {}
@@ -433,6 +449,8 @@ func (*Compare_Version) isCompare_Given() {}
 func (*Compare_Value) isCompare_Given() {}
 
 func (*Compare_Exists) isCompare_Given() {}
+
+func (*Compare_PrefixUnchangedSince) isCompare_Given() {}
 
 // An operation of a transaction. It sees the results of the operations before it in the same transaction.
 type Operation struct {
@@ -1179,7 +1197,7 @@ const file_synod_coordination_v1_value_proto_rawDesc = "" +
 	"\x06Bounds\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\tR\x04from\x12\x10\n" +
 	"\x03end\x18\x02 \x01(\tR\x03endB\a\n" +
-	"\x05range\"\xff\x01\n" +
+	"\x05range\"\xb7\x02\n" +
 	"\aCompare\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12;\n" +
 	"\brelation\x18\x02 \x01(\x0e2\x1f.synod.coordination.v1.RelationR\brelation\x12)\n" +
@@ -1187,7 +1205,8 @@ const file_synod_coordination_v1_value_proto_rawDesc = "" +
 	"\fmod_revision\x18\x04 \x01(\x03H\x00R\vmodRevision\x12\x1a\n" +
 	"\aversion\x18\x05 \x01(\x03H\x00R\aversion\x12\x16\n" +
 	"\x05value\x18\x06 \x01(\fH\x00R\x05value\x12\x18\n" +
-	"\x06exists\x18\a \x01(\bH\x00R\x06existsB\a\n" +
+	"\x06exists\x18\a \x01(\bH\x00R\x06exists\x126\n" +
+	"\x16prefix_unchanged_since\x18\b \x01(\x03H\x00R\x14prefixUnchangedSinceB\a\n" +
 	"\x05given\"\xde\x03\n" +
 	"\tOperation\x128\n" +
 	"\x03put\x18\x01 \x01(\v2$.synod.coordination.v1.Operation.PutH\x00R\x03put\x12A\n" +
@@ -1301,6 +1320,7 @@ func file_synod_coordination_v1_value_proto_init() {
 		(*Compare_Version)(nil),
 		(*Compare_Value)(nil),
 		(*Compare_Exists)(nil),
+		(*Compare_PrefixUnchangedSince)(nil),
 	}
 	file_synod_coordination_v1_value_proto_msgTypes[3].OneofWrappers = []any{
 		(*Operation_Put_)(nil),

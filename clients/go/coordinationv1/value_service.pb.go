@@ -343,6 +343,125 @@ func (x *ListValuesResponse) GetRevision() int64 {
 	return 0
 }
 
+// A request to evaluate compares.
+type CheckValuesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Empty for "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// The conditions; at most 128.
+	Compares []*Compare `protobuf:"bytes,2,rep,name=compares,proto3" json:"compares,omitempty"`
+	// How current the result must be.
+	Read          *ReadOptions `protobuf:"bytes,3,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckValuesRequest) Reset() {
+	*x = CheckValuesRequest{}
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckValuesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckValuesRequest) ProtoMessage() {}
+
+func (x *CheckValuesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckValuesRequest.ProtoReflect.Descriptor instead.
+func (*CheckValuesRequest) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *CheckValuesRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *CheckValuesRequest) GetCompares() []*Compare {
+	if x != nil {
+		return x.Compares
+	}
+	return nil
+}
+
+func (x *CheckValuesRequest) GetRead() *ReadOptions {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+// The result of CheckValues.
+type CheckValuesResponse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Whether all conditions held.
+	Succeeded bool `protobuf:"varint,1,opt,name=succeeded,proto3" json:"succeeded,omitempty"`
+	// The revision at which the state was read.
+	Revision      int64 `protobuf:"varint,2,opt,name=revision,proto3" json:"revision,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CheckValuesResponse) Reset() {
+	*x = CheckValuesResponse{}
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CheckValuesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CheckValuesResponse) ProtoMessage() {}
+
+func (x *CheckValuesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CheckValuesResponse.ProtoReflect.Descriptor instead.
+func (*CheckValuesResponse) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *CheckValuesResponse) GetSucceeded() bool {
+	if x != nil {
+		return x.Succeeded
+	}
+	return false
+}
+
+func (x *CheckValuesResponse) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
+	}
+	return 0
+}
+
 // A request to set a value.
 type PutValueRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -369,7 +488,7 @@ type PutValueRequest struct {
 
 func (x *PutValueRequest) Reset() {
 	*x = PutValueRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -381,7 +500,7 @@ func (x *PutValueRequest) String() string {
 func (*PutValueRequest) ProtoMessage() {}
 
 func (x *PutValueRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -394,7 +513,7 @@ func (x *PutValueRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutValueRequest.ProtoReflect.Descriptor instead.
 func (*PutValueRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{4}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *PutValueRequest) GetNamespace() string {
@@ -464,7 +583,7 @@ type PutValueResponse struct {
 
 func (x *PutValueResponse) Reset() {
 	*x = PutValueResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -476,7 +595,7 @@ func (x *PutValueResponse) String() string {
 func (*PutValueResponse) ProtoMessage() {}
 
 func (x *PutValueResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -489,7 +608,7 @@ func (x *PutValueResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PutValueResponse.ProtoReflect.Descriptor instead.
 func (*PutValueResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{5}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PutValueResponse) GetRevision() int64 {
@@ -521,7 +640,7 @@ type DeleteValueRequest struct {
 
 func (x *DeleteValueRequest) Reset() {
 	*x = DeleteValueRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -533,7 +652,7 @@ func (x *DeleteValueRequest) String() string {
 func (*DeleteValueRequest) ProtoMessage() {}
 
 func (x *DeleteValueRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -546,7 +665,7 @@ func (x *DeleteValueRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteValueRequest.ProtoReflect.Descriptor instead.
 func (*DeleteValueRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{6}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *DeleteValueRequest) GetNamespace() string {
@@ -604,7 +723,7 @@ type DeleteValueResponse struct {
 
 func (x *DeleteValueResponse) Reset() {
 	*x = DeleteValueResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -616,7 +735,7 @@ func (x *DeleteValueResponse) String() string {
 func (*DeleteValueResponse) ProtoMessage() {}
 
 func (x *DeleteValueResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -629,7 +748,7 @@ func (x *DeleteValueResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteValueResponse.ProtoReflect.Descriptor instead.
 func (*DeleteValueResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{7}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *DeleteValueResponse) GetDeleted() bool {
@@ -666,7 +785,7 @@ type DeleteRangeRequest struct {
 
 func (x *DeleteRangeRequest) Reset() {
 	*x = DeleteRangeRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -678,7 +797,7 @@ func (x *DeleteRangeRequest) String() string {
 func (*DeleteRangeRequest) ProtoMessage() {}
 
 func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -691,7 +810,7 @@ func (x *DeleteRangeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteRangeRequest.ProtoReflect.Descriptor instead.
 func (*DeleteRangeRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{8}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *DeleteRangeRequest) GetNamespace() string {
@@ -742,7 +861,7 @@ type DeleteRangeResponse struct {
 
 func (x *DeleteRangeResponse) Reset() {
 	*x = DeleteRangeResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -754,7 +873,7 @@ func (x *DeleteRangeResponse) String() string {
 func (*DeleteRangeResponse) ProtoMessage() {}
 
 func (x *DeleteRangeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -767,7 +886,7 @@ func (x *DeleteRangeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeleteRangeResponse.ProtoReflect.Descriptor instead.
 func (*DeleteRangeResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{9}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *DeleteRangeResponse) GetDeleted() int32 {
@@ -807,7 +926,7 @@ type CommitRequest struct {
 
 func (x *CommitRequest) Reset() {
 	*x = CommitRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -819,7 +938,7 @@ func (x *CommitRequest) String() string {
 func (*CommitRequest) ProtoMessage() {}
 
 func (x *CommitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -832,7 +951,7 @@ func (x *CommitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitRequest.ProtoReflect.Descriptor instead.
 func (*CommitRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{10}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *CommitRequest) GetNamespace() string {
@@ -899,7 +1018,7 @@ type CommitResponse struct {
 
 func (x *CommitResponse) Reset() {
 	*x = CommitResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -911,7 +1030,7 @@ func (x *CommitResponse) String() string {
 func (*CommitResponse) ProtoMessage() {}
 
 func (x *CommitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -924,7 +1043,7 @@ func (x *CommitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitResponse.ProtoReflect.Descriptor instead.
 func (*CommitResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{11}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CommitResponse) GetSucceeded() bool {
@@ -961,7 +1080,7 @@ type CompactHistoryRequest struct {
 
 func (x *CompactHistoryRequest) Reset() {
 	*x = CompactHistoryRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -973,7 +1092,7 @@ func (x *CompactHistoryRequest) String() string {
 func (*CompactHistoryRequest) ProtoMessage() {}
 
 func (x *CompactHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -986,7 +1105,7 @@ func (x *CompactHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompactHistoryRequest.ProtoReflect.Descriptor instead.
 func (*CompactHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{12}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *CompactHistoryRequest) GetNamespace() string {
@@ -1014,7 +1133,7 @@ type CompactHistoryResponse struct {
 
 func (x *CompactHistoryResponse) Reset() {
 	*x = CompactHistoryResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1145,7 @@ func (x *CompactHistoryResponse) String() string {
 func (*CompactHistoryResponse) ProtoMessage() {}
 
 func (x *CompactHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1158,7 @@ func (x *CompactHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompactHistoryResponse.ProtoReflect.Descriptor instead.
 func (*CompactHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{13}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CompactHistoryResponse) GetRevision() int64 {
@@ -1068,7 +1187,7 @@ type WatchValuesRequest struct {
 
 func (x *WatchValuesRequest) Reset() {
 	*x = WatchValuesRequest{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1080,7 +1199,7 @@ func (x *WatchValuesRequest) String() string {
 func (*WatchValuesRequest) ProtoMessage() {}
 
 func (x *WatchValuesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1093,7 +1212,7 @@ func (x *WatchValuesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchValuesRequest.ProtoReflect.Descriptor instead.
 func (*WatchValuesRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{14}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *WatchValuesRequest) GetNamespace() string {
@@ -1146,7 +1265,7 @@ type WatchValuesResponse struct {
 
 func (x *WatchValuesResponse) Reset() {
 	*x = WatchValuesResponse{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1158,7 +1277,7 @@ func (x *WatchValuesResponse) String() string {
 func (*WatchValuesResponse) ProtoMessage() {}
 
 func (x *WatchValuesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1171,7 +1290,7 @@ func (x *WatchValuesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchValuesResponse.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *WatchValuesResponse) GetMessage() isWatchValuesResponse_Message {
@@ -1252,7 +1371,7 @@ type WatchValuesResponse_Created struct {
 
 func (x *WatchValuesResponse_Created) Reset() {
 	*x = WatchValuesResponse_Created{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1264,7 +1383,7 @@ func (x *WatchValuesResponse_Created) String() string {
 func (*WatchValuesResponse_Created) ProtoMessage() {}
 
 func (x *WatchValuesResponse_Created) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1277,7 +1396,7 @@ func (x *WatchValuesResponse_Created) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchValuesResponse_Created.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse_Created) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15, 0}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{17, 0}
 }
 
 func (x *WatchValuesResponse_Created) GetClusterId() string {
@@ -1298,7 +1417,7 @@ type WatchValuesResponse_Changes struct {
 
 func (x *WatchValuesResponse_Changes) Reset() {
 	*x = WatchValuesResponse_Changes{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[17]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1310,7 +1429,7 @@ func (x *WatchValuesResponse_Changes) String() string {
 func (*WatchValuesResponse_Changes) ProtoMessage() {}
 
 func (x *WatchValuesResponse_Changes) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[17]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1323,7 +1442,7 @@ func (x *WatchValuesResponse_Changes) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchValuesResponse_Changes.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse_Changes) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15, 1}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{17, 1}
 }
 
 func (x *WatchValuesResponse_Changes) GetEvents() []*ValueEvent {
@@ -1342,7 +1461,7 @@ type WatchValuesResponse_Bookmark struct {
 
 func (x *WatchValuesResponse_Bookmark) Reset() {
 	*x = WatchValuesResponse_Bookmark{}
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[18]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1354,7 +1473,7 @@ func (x *WatchValuesResponse_Bookmark) String() string {
 func (*WatchValuesResponse_Bookmark) ProtoMessage() {}
 
 func (x *WatchValuesResponse_Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[18]
+	mi := &file_synod_coordination_v1_value_service_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1367,7 +1486,7 @@ func (x *WatchValuesResponse_Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchValuesResponse_Bookmark.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse_Bookmark) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{15, 2}
+	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{17, 2}
 }
 
 var File_synod_coordination_v1_value_service_proto protoreflect.FileDescriptor
@@ -1400,7 +1519,14 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\x06values\x18\x01 \x03(\v2\x1f.synod.coordination.v1.KeyValueR\x06values\x12&\n" +
 	"\x0fnext_page_token\x18\x02 \x01(\tR\rnextPageToken\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\x05R\x05count\x12\x1a\n" +
-	"\brevision\x18\x04 \x01(\x03R\brevision\"\xd1\x02\n" +
+	"\brevision\x18\x04 \x01(\x03R\brevision\"\xa6\x01\n" +
+	"\x12CheckValuesRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12:\n" +
+	"\bcompares\x18\x02 \x03(\v2\x1e.synod.coordination.v1.CompareR\bcompares\x126\n" +
+	"\x04read\x18\x03 \x01(\v2\".synod.coordination.v1.ReadOptionsR\x04read\"O\n" +
+	"\x13CheckValuesResponse\x12\x1c\n" +
+	"\tsucceeded\x18\x01 \x01(\bR\tsucceeded\x12\x1a\n" +
+	"\brevision\x18\x02 \x01(\x03R\brevision\"\xd1\x02\n" +
 	"\x0fPutValueRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1d\n" +
 	"\n" +
@@ -1471,11 +1597,12 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\x06events\x18\x01 \x03(\v2!.synod.coordination.v1.ValueEventR\x06events\x1a\n" +
 	"\n" +
 	"\bBookmarkB\t\n" +
-	"\amessage2\xa5\x06\n" +
+	"\amessage2\x8b\a\n" +
 	"\fValueService\x12[\n" +
 	"\bGetValue\x12&.synod.coordination.v1.GetValueRequest\x1a'.synod.coordination.v1.GetValueResponse\x12a\n" +
 	"\n" +
-	"ListValues\x12(.synod.coordination.v1.ListValuesRequest\x1a).synod.coordination.v1.ListValuesResponse\x12[\n" +
+	"ListValues\x12(.synod.coordination.v1.ListValuesRequest\x1a).synod.coordination.v1.ListValuesResponse\x12d\n" +
+	"\vCheckValues\x12).synod.coordination.v1.CheckValuesRequest\x1a*.synod.coordination.v1.CheckValuesResponse\x12[\n" +
 	"\bPutValue\x12&.synod.coordination.v1.PutValueRequest\x1a'.synod.coordination.v1.PutValueResponse\x12d\n" +
 	"\vDeleteValue\x12).synod.coordination.v1.DeleteValueRequest\x1a*.synod.coordination.v1.DeleteValueResponse\x12d\n" +
 	"\vDeleteRange\x12).synod.coordination.v1.DeleteRangeRequest\x1a*.synod.coordination.v1.DeleteRangeResponse\x12U\n" +
@@ -1496,84 +1623,90 @@ func file_synod_coordination_v1_value_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_value_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_value_service_proto_msgTypes = make([]protoimpl.MessageInfo, 19)
+var file_synod_coordination_v1_value_service_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_synod_coordination_v1_value_service_proto_goTypes = []any{
 	(*GetValueRequest)(nil),              // 0: synod.coordination.v1.GetValueRequest
 	(*GetValueResponse)(nil),             // 1: synod.coordination.v1.GetValueResponse
 	(*ListValuesRequest)(nil),            // 2: synod.coordination.v1.ListValuesRequest
 	(*ListValuesResponse)(nil),           // 3: synod.coordination.v1.ListValuesResponse
-	(*PutValueRequest)(nil),              // 4: synod.coordination.v1.PutValueRequest
-	(*PutValueResponse)(nil),             // 5: synod.coordination.v1.PutValueResponse
-	(*DeleteValueRequest)(nil),           // 6: synod.coordination.v1.DeleteValueRequest
-	(*DeleteValueResponse)(nil),          // 7: synod.coordination.v1.DeleteValueResponse
-	(*DeleteRangeRequest)(nil),           // 8: synod.coordination.v1.DeleteRangeRequest
-	(*DeleteRangeResponse)(nil),          // 9: synod.coordination.v1.DeleteRangeResponse
-	(*CommitRequest)(nil),                // 10: synod.coordination.v1.CommitRequest
-	(*CommitResponse)(nil),               // 11: synod.coordination.v1.CommitResponse
-	(*CompactHistoryRequest)(nil),        // 12: synod.coordination.v1.CompactHistoryRequest
-	(*CompactHistoryResponse)(nil),       // 13: synod.coordination.v1.CompactHistoryResponse
-	(*WatchValuesRequest)(nil),           // 14: synod.coordination.v1.WatchValuesRequest
-	(*WatchValuesResponse)(nil),          // 15: synod.coordination.v1.WatchValuesResponse
-	(*WatchValuesResponse_Created)(nil),  // 16: synod.coordination.v1.WatchValuesResponse.Created
-	(*WatchValuesResponse_Changes)(nil),  // 17: synod.coordination.v1.WatchValuesResponse.Changes
-	(*WatchValuesResponse_Bookmark)(nil), // 18: synod.coordination.v1.WatchValuesResponse.Bookmark
-	(*ReadOptions)(nil),                  // 19: synod.coordination.v1.ReadOptions
-	(*KeyValue)(nil),                     // 20: synod.coordination.v1.KeyValue
-	(*KeyRange)(nil),                     // 21: synod.coordination.v1.KeyRange
-	(*Request)(nil),                      // 22: synod.coordination.v1.Request
-	(*Fence)(nil),                        // 23: synod.coordination.v1.Fence
+	(*CheckValuesRequest)(nil),           // 4: synod.coordination.v1.CheckValuesRequest
+	(*CheckValuesResponse)(nil),          // 5: synod.coordination.v1.CheckValuesResponse
+	(*PutValueRequest)(nil),              // 6: synod.coordination.v1.PutValueRequest
+	(*PutValueResponse)(nil),             // 7: synod.coordination.v1.PutValueResponse
+	(*DeleteValueRequest)(nil),           // 8: synod.coordination.v1.DeleteValueRequest
+	(*DeleteValueResponse)(nil),          // 9: synod.coordination.v1.DeleteValueResponse
+	(*DeleteRangeRequest)(nil),           // 10: synod.coordination.v1.DeleteRangeRequest
+	(*DeleteRangeResponse)(nil),          // 11: synod.coordination.v1.DeleteRangeResponse
+	(*CommitRequest)(nil),                // 12: synod.coordination.v1.CommitRequest
+	(*CommitResponse)(nil),               // 13: synod.coordination.v1.CommitResponse
+	(*CompactHistoryRequest)(nil),        // 14: synod.coordination.v1.CompactHistoryRequest
+	(*CompactHistoryResponse)(nil),       // 15: synod.coordination.v1.CompactHistoryResponse
+	(*WatchValuesRequest)(nil),           // 16: synod.coordination.v1.WatchValuesRequest
+	(*WatchValuesResponse)(nil),          // 17: synod.coordination.v1.WatchValuesResponse
+	(*WatchValuesResponse_Created)(nil),  // 18: synod.coordination.v1.WatchValuesResponse.Created
+	(*WatchValuesResponse_Changes)(nil),  // 19: synod.coordination.v1.WatchValuesResponse.Changes
+	(*WatchValuesResponse_Bookmark)(nil), // 20: synod.coordination.v1.WatchValuesResponse.Bookmark
+	(*ReadOptions)(nil),                  // 21: synod.coordination.v1.ReadOptions
+	(*KeyValue)(nil),                     // 22: synod.coordination.v1.KeyValue
+	(*KeyRange)(nil),                     // 23: synod.coordination.v1.KeyRange
 	(*Compare)(nil),                      // 24: synod.coordination.v1.Compare
-	(*Operation)(nil),                    // 25: synod.coordination.v1.Operation
-	(*OperationResult)(nil),              // 26: synod.coordination.v1.OperationResult
-	(*durationpb.Duration)(nil),          // 27: google.protobuf.Duration
-	(*ValueEvent)(nil),                   // 28: synod.coordination.v1.ValueEvent
+	(*Request)(nil),                      // 25: synod.coordination.v1.Request
+	(*Fence)(nil),                        // 26: synod.coordination.v1.Fence
+	(*Operation)(nil),                    // 27: synod.coordination.v1.Operation
+	(*OperationResult)(nil),              // 28: synod.coordination.v1.OperationResult
+	(*durationpb.Duration)(nil),          // 29: google.protobuf.Duration
+	(*ValueEvent)(nil),                   // 30: synod.coordination.v1.ValueEvent
 }
 var file_synod_coordination_v1_value_service_proto_depIdxs = []int32{
-	19, // 0: synod.coordination.v1.GetValueRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	20, // 1: synod.coordination.v1.GetValueResponse.value:type_name -> synod.coordination.v1.KeyValue
-	21, // 2: synod.coordination.v1.ListValuesRequest.range:type_name -> synod.coordination.v1.KeyRange
-	19, // 3: synod.coordination.v1.ListValuesRequest.read:type_name -> synod.coordination.v1.ReadOptions
-	20, // 4: synod.coordination.v1.ListValuesResponse.values:type_name -> synod.coordination.v1.KeyValue
-	22, // 5: synod.coordination.v1.PutValueRequest.request:type_name -> synod.coordination.v1.Request
-	23, // 6: synod.coordination.v1.PutValueRequest.fences:type_name -> synod.coordination.v1.Fence
-	22, // 7: synod.coordination.v1.DeleteValueRequest.request:type_name -> synod.coordination.v1.Request
-	23, // 8: synod.coordination.v1.DeleteValueRequest.fences:type_name -> synod.coordination.v1.Fence
-	22, // 9: synod.coordination.v1.DeleteRangeRequest.request:type_name -> synod.coordination.v1.Request
-	21, // 10: synod.coordination.v1.DeleteRangeRequest.range:type_name -> synod.coordination.v1.KeyRange
-	23, // 11: synod.coordination.v1.DeleteRangeRequest.fences:type_name -> synod.coordination.v1.Fence
-	22, // 12: synod.coordination.v1.CommitRequest.request:type_name -> synod.coordination.v1.Request
-	24, // 13: synod.coordination.v1.CommitRequest.compares:type_name -> synod.coordination.v1.Compare
-	25, // 14: synod.coordination.v1.CommitRequest.success:type_name -> synod.coordination.v1.Operation
-	25, // 15: synod.coordination.v1.CommitRequest.failure:type_name -> synod.coordination.v1.Operation
-	23, // 16: synod.coordination.v1.CommitRequest.fences:type_name -> synod.coordination.v1.Fence
-	26, // 17: synod.coordination.v1.CommitResponse.results:type_name -> synod.coordination.v1.OperationResult
-	21, // 18: synod.coordination.v1.WatchValuesRequest.range:type_name -> synod.coordination.v1.KeyRange
-	27, // 19: synod.coordination.v1.WatchValuesRequest.bookmark_interval:type_name -> google.protobuf.Duration
-	16, // 20: synod.coordination.v1.WatchValuesResponse.created:type_name -> synod.coordination.v1.WatchValuesResponse.Created
-	17, // 21: synod.coordination.v1.WatchValuesResponse.changes:type_name -> synod.coordination.v1.WatchValuesResponse.Changes
-	18, // 22: synod.coordination.v1.WatchValuesResponse.bookmark:type_name -> synod.coordination.v1.WatchValuesResponse.Bookmark
-	28, // 23: synod.coordination.v1.WatchValuesResponse.Changes.events:type_name -> synod.coordination.v1.ValueEvent
-	0,  // 24: synod.coordination.v1.ValueService.GetValue:input_type -> synod.coordination.v1.GetValueRequest
-	2,  // 25: synod.coordination.v1.ValueService.ListValues:input_type -> synod.coordination.v1.ListValuesRequest
-	4,  // 26: synod.coordination.v1.ValueService.PutValue:input_type -> synod.coordination.v1.PutValueRequest
-	6,  // 27: synod.coordination.v1.ValueService.DeleteValue:input_type -> synod.coordination.v1.DeleteValueRequest
-	8,  // 28: synod.coordination.v1.ValueService.DeleteRange:input_type -> synod.coordination.v1.DeleteRangeRequest
-	10, // 29: synod.coordination.v1.ValueService.Commit:input_type -> synod.coordination.v1.CommitRequest
-	12, // 30: synod.coordination.v1.ValueService.CompactHistory:input_type -> synod.coordination.v1.CompactHistoryRequest
-	14, // 31: synod.coordination.v1.ValueService.WatchValues:input_type -> synod.coordination.v1.WatchValuesRequest
-	1,  // 32: synod.coordination.v1.ValueService.GetValue:output_type -> synod.coordination.v1.GetValueResponse
-	3,  // 33: synod.coordination.v1.ValueService.ListValues:output_type -> synod.coordination.v1.ListValuesResponse
-	5,  // 34: synod.coordination.v1.ValueService.PutValue:output_type -> synod.coordination.v1.PutValueResponse
-	7,  // 35: synod.coordination.v1.ValueService.DeleteValue:output_type -> synod.coordination.v1.DeleteValueResponse
-	9,  // 36: synod.coordination.v1.ValueService.DeleteRange:output_type -> synod.coordination.v1.DeleteRangeResponse
-	11, // 37: synod.coordination.v1.ValueService.Commit:output_type -> synod.coordination.v1.CommitResponse
-	13, // 38: synod.coordination.v1.ValueService.CompactHistory:output_type -> synod.coordination.v1.CompactHistoryResponse
-	15, // 39: synod.coordination.v1.ValueService.WatchValues:output_type -> synod.coordination.v1.WatchValuesResponse
-	32, // [32:40] is the sub-list for method output_type
-	24, // [24:32] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	21, // 0: synod.coordination.v1.GetValueRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	22, // 1: synod.coordination.v1.GetValueResponse.value:type_name -> synod.coordination.v1.KeyValue
+	23, // 2: synod.coordination.v1.ListValuesRequest.range:type_name -> synod.coordination.v1.KeyRange
+	21, // 3: synod.coordination.v1.ListValuesRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	22, // 4: synod.coordination.v1.ListValuesResponse.values:type_name -> synod.coordination.v1.KeyValue
+	24, // 5: synod.coordination.v1.CheckValuesRequest.compares:type_name -> synod.coordination.v1.Compare
+	21, // 6: synod.coordination.v1.CheckValuesRequest.read:type_name -> synod.coordination.v1.ReadOptions
+	25, // 7: synod.coordination.v1.PutValueRequest.request:type_name -> synod.coordination.v1.Request
+	26, // 8: synod.coordination.v1.PutValueRequest.fences:type_name -> synod.coordination.v1.Fence
+	25, // 9: synod.coordination.v1.DeleteValueRequest.request:type_name -> synod.coordination.v1.Request
+	26, // 10: synod.coordination.v1.DeleteValueRequest.fences:type_name -> synod.coordination.v1.Fence
+	25, // 11: synod.coordination.v1.DeleteRangeRequest.request:type_name -> synod.coordination.v1.Request
+	23, // 12: synod.coordination.v1.DeleteRangeRequest.range:type_name -> synod.coordination.v1.KeyRange
+	26, // 13: synod.coordination.v1.DeleteRangeRequest.fences:type_name -> synod.coordination.v1.Fence
+	25, // 14: synod.coordination.v1.CommitRequest.request:type_name -> synod.coordination.v1.Request
+	24, // 15: synod.coordination.v1.CommitRequest.compares:type_name -> synod.coordination.v1.Compare
+	27, // 16: synod.coordination.v1.CommitRequest.success:type_name -> synod.coordination.v1.Operation
+	27, // 17: synod.coordination.v1.CommitRequest.failure:type_name -> synod.coordination.v1.Operation
+	26, // 18: synod.coordination.v1.CommitRequest.fences:type_name -> synod.coordination.v1.Fence
+	28, // 19: synod.coordination.v1.CommitResponse.results:type_name -> synod.coordination.v1.OperationResult
+	23, // 20: synod.coordination.v1.WatchValuesRequest.range:type_name -> synod.coordination.v1.KeyRange
+	29, // 21: synod.coordination.v1.WatchValuesRequest.bookmark_interval:type_name -> google.protobuf.Duration
+	18, // 22: synod.coordination.v1.WatchValuesResponse.created:type_name -> synod.coordination.v1.WatchValuesResponse.Created
+	19, // 23: synod.coordination.v1.WatchValuesResponse.changes:type_name -> synod.coordination.v1.WatchValuesResponse.Changes
+	20, // 24: synod.coordination.v1.WatchValuesResponse.bookmark:type_name -> synod.coordination.v1.WatchValuesResponse.Bookmark
+	30, // 25: synod.coordination.v1.WatchValuesResponse.Changes.events:type_name -> synod.coordination.v1.ValueEvent
+	0,  // 26: synod.coordination.v1.ValueService.GetValue:input_type -> synod.coordination.v1.GetValueRequest
+	2,  // 27: synod.coordination.v1.ValueService.ListValues:input_type -> synod.coordination.v1.ListValuesRequest
+	4,  // 28: synod.coordination.v1.ValueService.CheckValues:input_type -> synod.coordination.v1.CheckValuesRequest
+	6,  // 29: synod.coordination.v1.ValueService.PutValue:input_type -> synod.coordination.v1.PutValueRequest
+	8,  // 30: synod.coordination.v1.ValueService.DeleteValue:input_type -> synod.coordination.v1.DeleteValueRequest
+	10, // 31: synod.coordination.v1.ValueService.DeleteRange:input_type -> synod.coordination.v1.DeleteRangeRequest
+	12, // 32: synod.coordination.v1.ValueService.Commit:input_type -> synod.coordination.v1.CommitRequest
+	14, // 33: synod.coordination.v1.ValueService.CompactHistory:input_type -> synod.coordination.v1.CompactHistoryRequest
+	16, // 34: synod.coordination.v1.ValueService.WatchValues:input_type -> synod.coordination.v1.WatchValuesRequest
+	1,  // 35: synod.coordination.v1.ValueService.GetValue:output_type -> synod.coordination.v1.GetValueResponse
+	3,  // 36: synod.coordination.v1.ValueService.ListValues:output_type -> synod.coordination.v1.ListValuesResponse
+	5,  // 37: synod.coordination.v1.ValueService.CheckValues:output_type -> synod.coordination.v1.CheckValuesResponse
+	7,  // 38: synod.coordination.v1.ValueService.PutValue:output_type -> synod.coordination.v1.PutValueResponse
+	9,  // 39: synod.coordination.v1.ValueService.DeleteValue:output_type -> synod.coordination.v1.DeleteValueResponse
+	11, // 40: synod.coordination.v1.ValueService.DeleteRange:output_type -> synod.coordination.v1.DeleteRangeResponse
+	13, // 41: synod.coordination.v1.ValueService.Commit:output_type -> synod.coordination.v1.CommitResponse
+	15, // 42: synod.coordination.v1.ValueService.CompactHistory:output_type -> synod.coordination.v1.CompactHistoryResponse
+	17, // 43: synod.coordination.v1.ValueService.WatchValues:output_type -> synod.coordination.v1.WatchValuesResponse
+	35, // [35:44] is the sub-list for method output_type
+	26, // [26:35] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_value_service_proto_init() }
@@ -1583,9 +1716,9 @@ func file_synod_coordination_v1_value_service_proto_init() {
 	}
 	file_synod_coordination_v1_common_proto_init()
 	file_synod_coordination_v1_value_proto_init()
-	file_synod_coordination_v1_value_service_proto_msgTypes[4].OneofWrappers = []any{}
 	file_synod_coordination_v1_value_service_proto_msgTypes[6].OneofWrappers = []any{}
-	file_synod_coordination_v1_value_service_proto_msgTypes[15].OneofWrappers = []any{
+	file_synod_coordination_v1_value_service_proto_msgTypes[8].OneofWrappers = []any{}
+	file_synod_coordination_v1_value_service_proto_msgTypes[17].OneofWrappers = []any{
 		(*WatchValuesResponse_Created_)(nil),
 		(*WatchValuesResponse_Changes_)(nil),
 		(*WatchValuesResponse_Bookmark_)(nil),
@@ -1596,7 +1729,7 @@ func file_synod_coordination_v1_value_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_value_service_proto_rawDesc), len(file_synod_coordination_v1_value_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   19,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

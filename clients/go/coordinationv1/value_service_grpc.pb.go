@@ -21,6 +21,7 @@ const _ = grpc.SupportPackageIsVersion9
 const (
 	ValueService_GetValue_FullMethodName       = "/synod.coordination.v1.ValueService/GetValue"
 	ValueService_ListValues_FullMethodName     = "/synod.coordination.v1.ValueService/ListValues"
+	ValueService_CheckValues_FullMethodName    = "/synod.coordination.v1.ValueService/CheckValues"
 	ValueService_PutValue_FullMethodName       = "/synod.coordination.v1.ValueService/PutValue"
 	ValueService_DeleteValue_FullMethodName    = "/synod.coordination.v1.ValueService/DeleteValue"
 	ValueService_DeleteRange_FullMethodName    = "/synod.coordination.v1.ValueService/DeleteRange"
@@ -39,6 +40,8 @@ type ValueServiceClient interface {
 	GetValue(ctx context.Context, in *GetValueRequest, opts ...grpc.CallOption) (*GetValueResponse, error)
 	// Lists the values of a range, sorted by key. All pages show the same revision.
 	ListValues(ctx context.Context, in *ListValuesRequest, opts ...grpc.CallOption) (*ListValuesResponse, error)
+	// Evaluates compares as a read, for example to learn whether values that were read earlier are still current.
+	CheckValues(ctx context.Context, in *CheckValuesRequest, opts ...grpc.CallOption) (*CheckValuesResponse, error)
 	// Sets a value.
 	PutValue(ctx context.Context, in *PutValueRequest, opts ...grpc.CallOption) (*PutValueResponse, error)
 	// Deletes one key; deleted = false if it did not exist.
@@ -76,6 +79,16 @@ func (c *valueServiceClient) ListValues(ctx context.Context, in *ListValuesReque
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListValuesResponse)
 	err := c.cc.Invoke(ctx, ValueService_ListValues_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *valueServiceClient) CheckValues(ctx context.Context, in *CheckValuesRequest, opts ...grpc.CallOption) (*CheckValuesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CheckValuesResponse)
+	err := c.cc.Invoke(ctx, ValueService_CheckValues_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -161,6 +174,8 @@ type ValueServiceServer interface {
 	GetValue(context.Context, *GetValueRequest) (*GetValueResponse, error)
 	// Lists the values of a range, sorted by key. All pages show the same revision.
 	ListValues(context.Context, *ListValuesRequest) (*ListValuesResponse, error)
+	// Evaluates compares as a read, for example to learn whether values that were read earlier are still current.
+	CheckValues(context.Context, *CheckValuesRequest) (*CheckValuesResponse, error)
 	// Sets a value.
 	PutValue(context.Context, *PutValueRequest) (*PutValueResponse, error)
 	// Deletes one key; deleted = false if it did not exist.
@@ -189,6 +204,9 @@ func (UnimplementedValueServiceServer) GetValue(context.Context, *GetValueReques
 }
 func (UnimplementedValueServiceServer) ListValues(context.Context, *ListValuesRequest) (*ListValuesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListValues not implemented")
+}
+func (UnimplementedValueServiceServer) CheckValues(context.Context, *CheckValuesRequest) (*CheckValuesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method CheckValues not implemented")
 }
 func (UnimplementedValueServiceServer) PutValue(context.Context, *PutValueRequest) (*PutValueResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method PutValue not implemented")
@@ -261,6 +279,24 @@ func _ValueService_ListValues_Handler(srv interface{}, ctx context.Context, dec 
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ValueServiceServer).ListValues(ctx, req.(*ListValuesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _ValueService_CheckValues_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(CheckValuesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ValueServiceServer).CheckValues(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: ValueService_CheckValues_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ValueServiceServer).CheckValues(ctx, req.(*CheckValuesRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -380,6 +416,10 @@ var ValueService_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListValues",
 			Handler:    _ValueService_ListValues_Handler,
+		},
+		{
+			MethodName: "CheckValues",
+			Handler:    _ValueService_CheckValues_Handler,
 		},
 		{
 			MethodName: "PutValue",

@@ -24,11 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LevelsTest {
     private static final long AFTER_MILLIS = 30_000;
     private static final long NEVER = Long.MAX_VALUE;
-    /** A level that changes no format, and exists only in tests. */
-    private static final int NEXT = Level.KNOWN + 1;
+    private static final int NEXT = Level.FLOOR + 1;
     /** Release 0.10 with a level that is held back. */
     private static final MemberOptions HELD_BACK =
-            MemberOptions.DEFAULT.knowing(Level.FIRST, Level.KNOWN, NEVER, Limits.STATE_BYTES_MAX);
+            MemberOptions.DEFAULT.knowing(Level.FIRST, Level.FLOOR, NEVER, Limits.STATE_BYTES_MAX);
     private static final MemberOptions TOO_OLD =
             MemberOptions.DEFAULT.knowing(Level.FIRST, Level.FLOOR - 1, NEVER, Limits.STATE_BYTES_MAX);
 
@@ -125,7 +124,7 @@ final class LevelsTest {
     /** Its members do not know at once that what they find in their logs was decided. */
     @Test
     void aRestartKeepsTheSizeOfTheStateAlthoughAMemberIsAway() {
-        MemberOptions large = knowing(Level.KNOWN, 4 * Limits.STATE_BYTES_MAX);
+        MemberOptions large = knowing(Level.FLOOR, 4 * Limits.STATE_BYTES_MAX);
         Cluster cluster = new Cluster(3, large);
         cluster.await(() -> all(cluster, state -> state.bytesMax() == large.stateBytes()));
 
@@ -231,12 +230,12 @@ final class LevelsTest {
     @Test
     void oneMemberOfThePreviousReleaseKeepsTheClusterAtItsLevel() {
         Cluster cluster = new Cluster(3, number -> knowing(
-                number == 1 ? Level.KNOWN : NEXT, Limits.STATE_BYTES_MAX));
+                number == 1 ? Level.FLOOR : NEXT, Limits.STATE_BYTES_MAX));
         for (int i = 0; i < 100; i++) {
             cluster.leader().reply(put(i));
         }
         cluster.pass(4 * AFTER_MILLIS);
-        assertThat(all(cluster, state -> state.level() == Level.KNOWN)).isTrue();
+        assertThat(all(cluster, state -> state.level() == Level.FLOOR)).isTrue();
         StateMachine one = cluster.node(1).member.state();
         assertThat(all(cluster, state -> state.digest() == one.digest())).isTrue();
         assertThat(cluster.nodes.values()).allMatch(node -> node.member.fault() == null);
@@ -245,7 +244,7 @@ final class LevelsTest {
     @Test
     void theMemberWithTheLeastMemoryLimitsTheState() {
         long large = 4 * Limits.STATE_BYTES_MAX;
-        Cluster cluster = new Cluster(3, knowing(Level.KNOWN, large));
+        Cluster cluster = new Cluster(3, knowing(Level.FLOOR, large));
         Cluster.Node leader = cluster.leader();
         cluster.await(() -> all(cluster, state -> state.bytesMax() == large));
         for (int i = 0; i < 20; i++) {
@@ -255,7 +254,7 @@ final class LevelsTest {
         }
 
         Cluster mixed = new Cluster(3, number -> knowing(
-                Level.KNOWN, number == 2 ? Limits.STATE_BYTES_MAX : large));
+                Level.FLOOR, number == 2 ? Limits.STATE_BYTES_MAX : large));
         mixed.leader();
         mixed.pass(10_000);
         assertThat(all(mixed, state -> state.bytesMax() == Limits.STATE_BYTES_MAX)).isTrue();
@@ -271,20 +270,20 @@ final class LevelsTest {
         cluster.pass(5_000);
         assertThat(leader.member.replica().last()).as("the size is not proposed again").isEqualTo(last);
 
-        cluster.restart(knowing(Level.KNOWN, 1L << 30));
+        cluster.restart(knowing(Level.FLOOR, 1L << 30));
         cluster.pass(2 * AFTER_MILLIS);
         assertThat(all(cluster, state -> state.level() == 6 && state.bytesMax() == 1L << 30)).isTrue();
     }
 
     @Test
     void aMemberThatHearsOfALevelAboveItsOwnStopsAndSaysWhatToInstall() {
-        Cluster cluster = new Cluster(3, knowing(Level.KNOWN, Limits.STATE_BYTES_MAX));
+        Cluster cluster = new Cluster(3, knowing(Level.FLOOR, Limits.STATE_BYTES_MAX));
         Cluster.Node old = cluster.follower();
         long applied = old.member.state().appliedIndex();
-        var later = new PeerMessage.Abilities(Level.KNOWN + 1, Level.KNOWN + 1, Limits.STATE_BYTES_MAX);
+        var later = new PeerMessage.Abilities(Level.FLOOR + 1, Level.FLOOR + 1, Limits.STATE_BYTES_MAX);
         old.step(new MemberEvent.Received(PeerCodec.encode(new PeerCodec.Framed(
                 new UUID(7, 7), cluster.leader().uuid, old.uuid, later))));
-        assertThat(old.member.fault()).contains("level " + (Level.KNOWN + 1), "install the release");
+        assertThat(old.member.fault()).contains("level " + (Level.FLOOR + 1), "install the release");
         assertThat(old.member.state().appliedIndex()).isEqualTo(applied);
     }
 
@@ -311,7 +310,7 @@ final class LevelsTest {
 
     @Test
     void finishingAnUpgradeFailsAndNamesAMemberThatIsSilent() {
-        Cluster cluster = new Cluster(3, knowing(Level.KNOWN, Limits.STATE_BYTES_MAX));
+        Cluster cluster = new Cluster(3, knowing(Level.FLOOR, Limits.STATE_BYTES_MAX));
         cluster.leader().reply(put(1));
         cluster.restart(MemberOptions.DEFAULT.knowing(NEXT, NEVER, Limits.STATE_BYTES_MAX));
         Cluster.Node silent = cluster.node(3);
@@ -320,7 +319,7 @@ final class LevelsTest {
 
         assertThat(raise(leader, 0)).isInstanceOfSatisfying(Answer.NotAllowed.class,
                 refused -> assertThat(refused.text()).contains(silent.uuid.toString()));
-        assertThat(leader.member.state().level()).isEqualTo(Level.KNOWN);
+        assertThat(leader.member.state().level()).isEqualTo(Level.FLOOR);
 
         cluster.heal(silent);
         cluster.await(() -> leader.member.levelSupported() == NEXT);

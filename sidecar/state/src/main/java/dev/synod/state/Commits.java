@@ -7,6 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out commits: all at one revision, or nothing. */
 final class Commits {
+    static final Reply.Refused ABOVE_LEVEL = new Reply.Refused(Refusal.MALFORMED, """
+            a transaction can list or compare a prefix only from level 7 of the data formats on; finish the \
+            upgrade of the cluster, so that it raises its level""");
+
     private final Ledger ledger;
     private final Sessions sessions;
     private final Fences fences;
@@ -17,6 +21,15 @@ final class Commits {
         this.sessions = sessions;
         this.fences = fences;
         this.values = values;
+    }
+
+    /**
+     * Whether a member of an earlier release could not decode the commit. It then changes nothing, and stores
+     * no reply, so all other members must do the same.
+     */
+    boolean isAboveLevel(Command.Commit commit) {
+        return ledger.level() < Level.RANGE_COMPARES
+                && commit.compares().stream().anyMatch(Compare.Unchanged.class::isInstance);
     }
 
     Reply commit(Command.Commit commit) {
@@ -41,24 +54,29 @@ final class Commits {
         return new Reply.Committed(ledger.revision(), succeeded, outcomes);
     }
 
-    private boolean holdAll(List<Compare> compares) {
+    boolean holdAll(List<Compare> compares) {
         for (Compare compare : compares) {
-            if (!holds(compare, values.get(compare.key(), ledger.revision()))) {
+            if (!holds(compare)) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean holds(Compare compare, @Nullable KeyValue there) {
+    private boolean holds(Compare compare) {
         return switch (compare) {
             case Compare.OfNumber c ->
-                    c.relation().holds(Long.compare(number(c.target(), there), c.number()));
-            case Compare.OfValue c -> there != null
+                    c.relation().holds(Long.compare(number(c.target(), current(c.key())), c.number()));
+            case Compare.OfValue c -> current(c.key()) instanceof KeyValue there
                     && c.relation()
                             .holds(Arrays.compareUnsigned(there.value().array(), c.value().array()));
-            case Compare.Exists c -> c.exists() == (there != null);
+            case Compare.Exists c -> c.exists() == (current(c.key()) != null);
+            case Compare.Unchanged c -> values.isUnchanged(c.range(), c.since());
         };
+    }
+
+    private @Nullable KeyValue current(String key) {
+        return values.get(key, ledger.revision());
     }
 
     private static long number(Compare.Target target, @Nullable KeyValue there) {

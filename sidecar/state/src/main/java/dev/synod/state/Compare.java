@@ -4,6 +4,7 @@ import static dev.synod.state.Field.FLAG;
 import static dev.synod.state.Field.KEY;
 import static dev.synod.state.Field.NUMBER;
 import static dev.synod.state.Field.PART_TYPE;
+import static dev.synod.state.Field.RANGE;
 import static dev.synod.state.Field.RELATION;
 import static dev.synod.state.Field.TARGET;
 import static dev.synod.state.Field.VALUE;
@@ -12,13 +13,10 @@ import dev.synod.bytes.ByteReader;
 import dev.synod.bytes.Bytes;
 import dev.synod.bytes.MalformedException;
 
-/** A condition on one key. A key that does not exist has no value, and 0 as its revisions and version. */
+/** A condition of a commit. A key that does not exist has no value, and 0 as its revisions and version. */
 public sealed interface Compare extends Fields.Listed {
     /** The fewest bytes that a compare has. */
     int BYTES_MIN = 1 + Short.BYTES + 1;
-
-    /** The key. */
-    String key();
 
     /** Reads a compare. */
     static Compare read(ByteReader r) {
@@ -26,6 +24,7 @@ public sealed interface Compare extends Fields.Listed {
             case 0 -> new OfNumber(KEY.read(r), TARGET.read(r), RELATION.read(r), NUMBER.read(r));
             case 1 -> new OfValue(KEY.read(r), RELATION.read(r), VALUE.read(r));
             case 2 -> new Exists(KEY.read(r), FLAG.read(r));
+            case 3 -> new Unchanged(RANGE.read(r), NUMBER.read(r));
             default -> throw new MalformedException("an unknown type of compare");
         };
     }
@@ -105,6 +104,20 @@ public sealed interface Compare extends Fields.Listed {
         @Override
         public void list(Fields fields) {
             fields.add(PART_TYPE, 2).add(KEY, key).add(FLAG, exists);
+        }
+    }
+
+    /**
+     * Checks that no key of a range was put or deleted after a revision. Never holds for a revision that
+     * cannot be read. Commands may contain it from {@link Level#RANGE_COMPARES} on.
+     *
+     * @param range the range of keys
+     * @param since the revision, 0 or more
+     */
+    record Unchanged(KeyRange range, long since) implements Compare {
+        @Override
+        public void list(Fields fields) {
+            fields.add(PART_TYPE, 3).add(RANGE, range).add(NUMBER, since);
         }
     }
 }

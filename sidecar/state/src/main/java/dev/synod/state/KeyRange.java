@@ -1,5 +1,10 @@
 package dev.synod.state;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.function.Predicate;
+
 /**
  * The keys between two bounds, in the order of their bytes.
  *
@@ -34,6 +39,20 @@ public record KeyRange(String from, String end) {
     /** Whether the range contains {@code key}. */
     public boolean contains(String key) {
         return from.compareTo(key) <= 0 && (end.isEmpty() || key.compareTo(end) < 0);
+    }
+
+    /** The first wanted keys of a map that are in this range, at most {@code limit}. */
+    List<String> namesIn(NavigableMap<String, ?> map, Predicate<String> wanted, int limit) {
+        List<String> names = new ArrayList<>();
+        for (String name : map.navigableKeySet().tailSet(from, true)) {
+            if (names.size() >= limit || !contains(name)) {
+                break;
+            }
+            if (wanted.test(name)) {
+                names.add(name);
+            }
+        }
+        return names;
     }
 
     /** Whether the range cannot contain any key. */

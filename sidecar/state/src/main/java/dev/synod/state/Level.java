@@ -8,8 +8,8 @@ package dev.synod.state;
  * <p>At level 2, members agree on the size of the state, sessions have keys, and each request id is valid for
  * one command only. Levels 3 and 4 belong to a {@link Store}. At level 5, snapshot files have a faster
  * digest, the state can be larger, and the elements of a store may count less against its size.
- * At level 6, claims with different numbers of permits share a semaphore. docs/internals/storage.md lists all
- * levels.
+ * At level 6, claims with different numbers of permits share a semaphore. At level 7, a commit can compare a
+ * range. docs/internals/storage.md lists all levels.
  */
 public final class Level {
     /** The level of the first release. */
@@ -21,8 +21,11 @@ public final class Level {
      */
     public static final int FLOOR = 6;
 
+    /** The level from which a commit may contain {@link Compare.Unchanged}. */
+    public static final int RANGE_COMPARES = 7;
+
     /** The highest level that this build can read and write. */
-    public static final int KNOWN = 6;
+    public static final int KNOWN = 7;
 
     private Level() {}
 

@@ -37,7 +37,7 @@ public final class Restore {
     /**
      * Begins to restore a state whose pages come from {@code pages}, which no other state may use.
      *
-     * @param levelMax {@link Level#KNOWN}; higher in tests of the agreement, with the same formats
+     * @param levelMax {@link Level#KNOWN}; lower in tests of the agreement
      */
     public Restore(Stores stores, PagePool pages, int levelMax) {
         this.stores = stores;

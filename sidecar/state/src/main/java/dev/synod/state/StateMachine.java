@@ -9,7 +9,6 @@ import dev.synod.paxos.Payload;
 import dev.synod.state.pages.PagePool;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
@@ -45,7 +44,7 @@ public final class StateMachine {
     /**
      * Creates an empty state whose pages come from {@code pages}, which no other state may use.
      *
-     * @param levelMax {@link Level#KNOWN}; higher in tests of the agreement, with the same formats
+     * @param levelMax {@link Level#KNOWN}; lower in tests of the agreement
      */
     public StateMachine(UUID clusterId, Stores storeTypes, PagePool pages, int levelMax) {
         this.clusterId = clusterId;
@@ -75,6 +74,7 @@ public final class StateMachine {
         ledger.begin(index);
         Reply reply = switch (CommandCodec.decode(command, storeTypes)) {
             case Reply.Refused refused -> refused;
+            case Command.Commit c when commits.isAboveLevel(c) -> Commits.ABOVE_LEVEL;
             case Command.OfClient c when c.request().isRemembered() -> once(c, command);
             case Command.OfClient c when c.request().session() != 0 -> again(c, command.length());
             case Command c -> admit(c, command.length());
@@ -395,7 +395,7 @@ public final class StateMachine {
 
     /** The first wanted names of locks in a range. Each skipped name adds to the cost. */
     public List<String> locks(KeyRange range, Predicate<String> wanted, int limit) {
-        return namesIn(locks.byName(), range, wanted, limit);
+        return range.namesIn(locks.byName(), wanted, limit);
     }
 
     /** Whether a claimant holds a lock or waits for it. */
@@ -441,21 +441,12 @@ public final class StateMachine {
 
     /** Names in {@code range} of elections with candidates, at most {@code limit}. */
     public List<String> elections(KeyRange range, int limit) {
-        return namesIn(elections.byName(), range, _ -> true, limit);
+        return range.namesIn(elections.byName(), _ -> true, limit);
     }
 
-    private static List<String> namesIn(NavigableMap<String, ?> map, KeyRange range, Predicate<String> wanted,
-            int limit) {
-        List<String> names = new ArrayList<>();
-        for (String name : map.navigableKeySet().tailSet(range.from(), true)) {
-            if (names.size() >= limit || !range.contains(name)) {
-                break;
-            }
-            if (wanted.test(name)) {
-                names.add(name);
-            }
-        }
-        return names;
+    /** Whether all compares hold now. */
+    public boolean holdAll(List<Compare> compares) {
+        return commits.holdAll(compares);
     }
 
     /** Checks whether a fencing token is valid. */

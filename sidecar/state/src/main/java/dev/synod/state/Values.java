@@ -214,6 +214,12 @@ final class Values {
         return new Outcome.Found(List.copyOf(found), found.size(), false);
     }
 
+    /** See {@link Compare.Unchanged}. */
+    boolean isUnchanged(KeyRange range, long since) {
+        return refusalOf(since) == null
+                && versions.lastChange(versions.from(new Key(range.from())), new Key(range.end())) <= since;
+    }
+
     /** See {@link StateMachine#firstValues}. */
     List<KeyValue> first(KeyRange range, Predicate<String> wanted, int limit, int valueBytesMax) {
         List<KeyValue> found = new ArrayList<>();

@@ -149,7 +149,19 @@ final class Versions {
 
     /** The number of keys at {@code revision} from the cursor, which is moved, until {@code end}. */
     int count(Cursor start, Key end, long revision) {
-        return start.countAlive(end.length() == 0 ? pages.end() : from(end), revision,
+        return census(start, end, revision).alive();
+    }
+
+    /**
+     * The revision of the last put or deletion from the cursor, which is moved, until {@code end}. Deletions
+     * up to the compacted revision are not known.
+     */
+    long lastChange(Cursor start, Key end) {
+        return census(start, end, ledger.revision()).lastChange();
+    }
+
+    private Cursor.Census census(Cursor start, Key end, long revision) {
+        return start.census(end.length() == 0 ? pages.end() : from(end), revision,
                 version -> Version.modRevisionAt(version.array(), version.from()), Version::endRevisionAt);
     }
 

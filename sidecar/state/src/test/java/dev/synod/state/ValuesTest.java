@@ -238,6 +238,51 @@ final class ValuesTest {
     }
 
     @Test
+    void aRangeOfManyPagesIsUnchangedUntilOneOfItsKeysIsPutOrDeleted() {
+        machine.agree(Level.RANGE_COMPARES);
+        for (int i = 1_000; i < 4_000; i++) {
+            machine.put("k" + i, "");
+        }
+        for (Operation change : List.of(new Operation.Put("k2500", text("again")),
+                new Operation.Put("k2500a", text("new")), new Operation.Delete(KeyRange.of("k2000")))) {
+            var unchanged = new Compare.Unchanged(KeyRange.prefix("k"), machine.state.revision());
+            machine.put("l", "outside");
+            assertThat(succeeds(unchanged)).isTrue();
+
+            machine.commit(change);
+
+            assertThat(succeeds(unchanged)).isFalse();
+            assertThat(succeeds(unchanged)).as("when the pages know their last change").isFalse();
+        }
+    }
+
+    @Test
+    void aRangeIsNotUnchangedSinceARevisionThatCannotBeRead() {
+        machine.agree(Level.RANGE_COMPARES);
+        machine.put("k", "");
+        machine.delete("k");
+        machine.apply(new Command.Compact(3));
+
+        assertThat(succeeds(new Compare.Unchanged(KeyRange.ALL, 2))).isFalse();
+        assertThat(succeeds(new Compare.Unchanged(KeyRange.ALL, 3))).isTrue();
+        assertThat(succeeds(new Compare.Unchanged(KeyRange.ALL, 4))).isFalse();
+    }
+
+    @Test
+    void belowItsLevelACompareOfARangeChangesAsLittleAsBytesThatCannotBeDecoded() {
+        var old = new Machine();
+        for (Machine each : List.of(machine, old)) {
+            each.agree(Level.RANGE_COMPARES - 1);
+            each.open();
+        }
+        var commit = new Command.Commit(machine.request(1), List.of(new Compare.Unchanged(KeyRange.ALL, 1)),
+                List.of(new Operation.Put("k", text("v"))), List.of(), List.of());
+
+        assertThat(refusal(machine.apply(commit))).isEqualTo(refusal(old.apply(Bytes.EMPTY)));
+        assertThat(machine.state.digest()).isEqualTo(old.state.digest());
+    }
+
+    @Test
     void oneOfTwoBranchesIsCarriedOut() {
         var compare = new Compare.Exists("k", false);
         var commit = new Command.Commit(Request.NONE, List.of(compare),

@@ -28,9 +28,11 @@ import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CancelAcquireRequest;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.CheckFencingTokenRequest;
+import dev.synod.coordination.v1.CheckValuesRequest;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CompactHistoryRequest;
+import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.ControlGroupRequest;
 import dev.synod.coordination.v1.ControlJobRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
@@ -49,6 +51,7 @@ import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
+import dev.synod.coordination.v1.KeyRange;
 import dev.synod.coordination.v1.ListCandidatesRequest;
 import dev.synod.coordination.v1.ListElectionsRequest;
 import dev.synod.coordination.v1.ListGroupsRequest;
@@ -258,6 +261,10 @@ public final class Methods {
                     CallKind.READ, READS,
                     "`read` for the whole range",
                     (request, needs) -> needs.range(READ, request.getNamespace(), request.getRange())),
+            method(ValueServiceGrpc.getCheckValuesMethod(), CheckValuesRequest.class,
+                    CallKind.READ, READS,
+                    "`read` for each compared key or prefix; without any, for the whole namespace",
+                    Methods::check),
             method(ValueServiceGrpc.getPutValueMethod(), PutValueRequest.class,
                     COMMAND, BY_REQUEST_ID,
                     "`write` for the key; `read` or `hold` for each fence", (request, needs) -> {
@@ -363,7 +370,7 @@ public final class Methods {
     private static void commit(CommitRequest request, Needs needs) {
         String namespace = request.getNamespace();
         for (int i = 0; i < request.getComparesCount(); i++) {
-            needs.name(READ, namespace, request.getCompares(i).getKey());
+            compare(request.getCompares(i), namespace, needs);
         }
         for (int i = 0; i < request.getSuccessCount(); i++) {
             operation(request.getSuccess(i), namespace, needs);
@@ -373,6 +380,23 @@ public final class Methods {
         }
         for (int i = 0; i < request.getFencesCount(); i++) {
             needs.fence(namespace, request.getFences(i));
+        }
+    }
+
+    private static void check(CheckValuesRequest request, Needs needs) {
+        if (request.getComparesCount() == 0) {
+            needs.range(READ, request.getNamespace(), KeyRange.getDefaultInstance());
+        }
+        for (int i = 0; i < request.getComparesCount(); i++) {
+            compare(request.getCompares(i), request.getNamespace(), needs);
+        }
+    }
+
+    private static void compare(Compare compare, String namespace, Needs needs) {
+        if (compare.hasPrefixUnchangedSince()) {
+            needs.range(READ, namespace, KeyRange.newBuilder().setPrefix(compare.getKey()).build());
+        } else {
+            needs.name(READ, namespace, compare.getKey());
         }
     }
 

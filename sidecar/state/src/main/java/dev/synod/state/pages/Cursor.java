@@ -149,18 +149,28 @@ public final class Cursor {
     }
 
     /**
+     * The result of {@link #census}.
+     *
+     * @param alive the number of counted elements
+     * @param lastChange the last time at which any element on the way began or ended; 0 if there is none
+     */
+    public record Census(int alive, long lastChange) {}
+
+    /**
      * Moves forward to {@code end}, and counts the elements on the way that have begun at {@code time} and
      * have not ended. A page remembers its count until it changes, so all calls must pass the same functions.
      */
-    public int countAlive(Cursor end, long time, Time begins, Time ends) {
+    public Census census(Cursor end, long time, Time begins, Time ends) {
         end.checkValid();
         int count = 0;
+        long latest = 0;
         while (exists() && position < end.position) {
             Page current = page();
             long stop = Math.min(Records.startOfNextPage(position), end.position);
             boolean isWhole = Records.slotOf(position) == 0 && Records.slotOf(stop) == 0;
             if (isWhole && current.aliveFrom <= time) {
                 count += current.alive;
+                latest = Math.max(latest, current.aliveFrom);
                 moveTo(stop);
                 continue;
             }
@@ -177,8 +187,9 @@ public final class Cursor {
                 current.alive = alive;
                 current.aliveFrom = lastChange;
             }
+            latest = Math.max(latest, lastChange);
         }
-        return count;
+        return new Census(count, latest);
     }
 
     // Changing.

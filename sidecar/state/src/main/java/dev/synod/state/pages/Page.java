@@ -16,7 +16,7 @@ final class Page {
      * thread of the pool uses this field.
      */
     int references;
-    /** The elements that have not ended, for {@link Cursor#countAlive}; valid from {@link #aliveFrom} on. */
+    /** The elements that have not ended, for {@link Cursor#census}; valid from {@link #aliveFrom} on. */
     int alive;
     /** The last time at which an element began or ended. Each change of the page resets it. */
     long aliveFrom = Cursor.NEVER;

@@ -9,11 +9,11 @@ import java.util.UUID;
 /** The releases that a simulated member can run. All are the current code, with other levels. */
 public enum Release {
     /** Release 0.10 with a level that is held back: as the leader, it serves at level 1. */
-    PREVIOUS(Level.FIRST, Level.KNOWN),
-    /** This build. */
-    CURRENT(Level.FLOOR, Level.KNOWN),
-    /** This build with one more level, which changes no format and exists only in tests. */
-    NEXT(Level.FLOOR, Level.KNOWN + 1);
+    PREVIOUS(Level.FIRST, Level.FLOOR),
+    /** This build, held at the floor. */
+    CURRENT(Level.FLOOR, Level.FLOOR),
+    /** This build, which raises the level above the floor. */
+    NEXT(Level.FLOOR, Level.KNOWN);
 
     final int levelMin;
     final int levelMax;

@@ -5,6 +5,7 @@ import dev.synod.paxos.Ballot;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.CommandCodec;
+import dev.synod.state.Compare;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
 import dev.synod.state.Fence;
@@ -45,6 +46,7 @@ public final class PlainState {
     private static final int TREE_LEVEL = 3;
     private static final int IMPORT_LEVEL = 4;
     private static final int MIXED_PERMITS_LEVEL = 6;
+    private static final int RANGE_COMPARES_LEVEL = 7;
 
     private static final class OneSession {
         final int ttlMillis;
@@ -107,6 +109,10 @@ public final class PlainState {
      *     full; otherwise null
      */
     public Reply apply(long index, Command command, Reply.@Nullable Refused refusedForSpace) {
+        if (level < RANGE_COMPARES_LEVEL && command instanceof Command.Commit commit
+                && commit.compares().stream().anyMatch(Compare.Unchanged.class::isInstance)) {
+            return refused(Refusal.MALFORMED);
+        }
         if (!(command instanceof Command.OfClient ofClient) || ofClient.request().session() == 0) {
             return refusedForSpace == null ? carryOut(index, command) : refusedForSpace;
         }
@@ -411,7 +417,7 @@ public final class PlainState {
                 return new Reply.Refused(Refusal.FENCING_TOKEN_STALE, "", newest);
             }
         }
-        boolean succeeded = values.holdAll(c.compares(), revision);
+        boolean succeeded = values.holdAll(c.compares(), revision, compacted);
         List<Operation> operations = succeeded ? c.success() : c.failure();
         for (Operation operation : operations) {
             if (operation instanceof Operation.Put put && put.session() != 0

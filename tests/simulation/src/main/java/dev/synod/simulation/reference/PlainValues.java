@@ -42,16 +42,20 @@ final class PlainValues {
     }
 
     /** Whether all comparisons are true at a revision. */
-    boolean holdAll(List<Compare> compares, long revision) {
-        return compares.stream().allMatch(compare -> holds(compare, at(compare.key(), revision)));
+    boolean holdAll(List<Compare> compares, long revision, long compacted) {
+        return compares.stream().allMatch(compare -> holds(compare, revision, compacted));
     }
 
-    private static boolean holds(Compare compare, @Nullable KeyValue there) {
+    private boolean holds(Compare compare, long revision, long compacted) {
         return switch (compare) {
-            case Compare.Exists c -> c.exists() == (there != null);
-            case Compare.OfValue c -> there != null
+            case Compare.Exists c -> c.exists() == (at(c.key(), revision) != null);
+            case Compare.OfValue c -> at(c.key(), revision) instanceof KeyValue there
                     && is(Arrays.compareUnsigned(there.value().array(), c.value().array()), c.relation());
+            case Compare.Unchanged c -> compacted <= c.since() && c.since() <= revision
+                    && rows.entrySet().stream().filter(key -> c.range().contains(key.getKey()))
+                            .allMatch(key -> key.getValue().getLast().revision <= c.since());
             case Compare.OfNumber c -> {
+                KeyValue there = at(c.key(), revision);
                 long number = there == null ? 0 : switch (c.target()) {
                     case CREATE_REVISION -> there.createRevision();
                     case MOD_REVISION -> there.modRevision();

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -173,6 +174,28 @@ final class ComparisonTest {
         apply(new Command.Resign(Request.unremembered(3), "election", "c3"));
         apply(new Command.CloseSession(2));
         assertThat(product.election("election").leader()).isNotNull();
+    }
+
+    @Test
+    void comparesOfRangesFollowTheReference() {
+        var random = new SplittableRandom(1);
+        for (int step = 0; step < 3_000; step++) {
+            if (step == 100) {
+                raiseLevel();
+            }
+            String key = "k" + random.nextInt(10, 100);
+            long since = Math.max(0, product.revision() + 1 - random.nextInt(20));
+            var unchanged = new Compare.Unchanged(KeyRange.prefix("k" + random.nextInt(10)), since);
+            Operation change = random.nextBoolean()
+                    ? new Operation.Put(key, VALUE)
+                    : new Operation.Delete(KeyRange.of(key));
+            apply(random.nextInt(100) == 0
+                    ? new Command.Compact(since)
+                    : new Command.Commit(Request.NONE, List.of(unchanged), List.of(change), List.of(),
+                            List.of()));
+        }
+        assertThat(changes).hasSizeGreaterThan(500);
+        comparison.everything();
     }
 
     @Test

@@ -31,9 +31,21 @@ final class Transactions {
         fields.atMost("compares", compares.size());
         List<Compare> all = new ArrayList<>();
         for (int i = 0; i < compares.size(); i++) {
-            all.add(compare("compares[" + i + "]", compares.get(i)));
+            String field = "compares[" + i + "]";
+            if (compares.get(i).hasPrefixUnchangedSince()) {
+                all.addAll(unchanged(field, compares.get(i)));
+            } else {
+                all.add(compare(field, compares.get(i)));
+            }
         }
         return all;
+    }
+
+    private List<Compare.Unchanged> unchanged(String field, dev.synod.coordination.v1.Compare compare) {
+        KeyRange range = fields.prefix(namespace, field + ".key", compare.getKey());
+        long since = fields.natural(field + ".prefix_unchanged_since", compare.getPrefixUnchangedSince());
+        return KeySelection.of(range).parts().stream().map(part -> new Compare.Unchanged(part, since))
+                .toList();
     }
 
     /**
@@ -71,10 +83,11 @@ final class Transactions {
             case VALUE ->
                     new Compare.OfValue(key, relation, fields.value(field + ".value", compare.getValue()));
             case EXISTS -> new Compare.Exists(key, compare.getExists());
+            case PREFIX_UNCHANGED_SINCE -> throw new IllegalArgumentException("not a compare of one key");
             case GIVEN_NOT_SET -> {
                 fields.invalid(field, """
                         has nothing to compare with; set one of create_revision, mod_revision, version, \
-                        value and exists""");
+                        value, exists and prefix_unchanged_since""");
                 yield new Compare.Exists(key, true);
             }
         };

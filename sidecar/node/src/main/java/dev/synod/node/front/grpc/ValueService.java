@@ -2,6 +2,8 @@ package dev.synod.node.front.grpc;
 
 import dev.synod.api.ScopedNames;
 import dev.synod.bytes.Bytes;
+import dev.synod.coordination.v1.CheckValuesRequest;
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
 import dev.synod.coordination.v1.CompactHistoryRequest;
@@ -127,6 +129,18 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                     new Page(ranged.revision(), values.getLast().key()).token(listed));
         }
         return response.build();
+    }
+
+    @Override
+    public void checkValues(CheckValuesRequest request, StreamObserver<CheckValuesResponse> out) {
+        calls.answer(out, fields -> {
+            var transactions = new Transactions(fields, fields.namespace(request.getNamespace()));
+            List<Compare> compares = transactions.compares(request.getComparesList());
+            Consistency consistency = fields.consistency(request.getRead());
+            fields.check();
+            return calls.read(fields, consistency, state -> CheckValuesResponse.newBuilder()
+                    .setSucceeded(state.holdAll(compares)).setRevision(state.revision()).build());
+        });
     }
 
     @Override

@@ -7,8 +7,10 @@ import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.BreakLockRequest;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.CheckAccessResponse;
+import dev.synod.coordination.v1.CheckValuesRequest;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CommitRequest;
+import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.DeleteRangeRequest;
 import dev.synod.coordination.v1.GetValueRequest;
@@ -145,6 +147,16 @@ final class AccessTest {
                 "may read default/config/");
         assertDenied(() -> values("app").watchValues(
                 dev.synod.coordination.v1.WatchValuesRequest.getDefaultInstance()).next(), "read default/*");
+    }
+
+    @Test
+    void aComparedPrefixMustNotReachBeyondWhatIsAllowed() {
+        var compare = Compare.newBuilder().setPrefixUnchangedSince(1);
+        var allowed = CheckValuesRequest.newBuilder().addCompares(compare.setKey("config/")).build();
+        var beyond = CheckValuesRequest.newBuilder().addCompares(compare.setKey("config")).build();
+
+        assertThat(values("app").checkValues(allowed).getRevision()).isPositive();
+        assertDenied(() -> values("app").checkValues(beyond), "may read default/config/");
     }
 
     @Test

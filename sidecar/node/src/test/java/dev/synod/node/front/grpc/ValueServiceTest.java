@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Durations;
+import dev.synod.coordination.v1.CheckValuesRequest;
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CommitResponse;
@@ -69,6 +71,19 @@ class ValueServiceTest {
 
     private static KeyRange prefix(String prefix) {
         return KeyRange.newBuilder().setPrefix(prefix).build();
+    }
+
+    @Test
+    void aCheckSaysWhetherAPrefixHasChangedAndIgnoresRecords() {
+        long since = put("a/1", "");
+        long record = put("_synod-stuck/x", "");
+        var request = CheckValuesRequest.newBuilder()
+                .addCompares(Compare.newBuilder().setKey("").setPrefixUnchangedSince(since)).build();
+
+        assertThat(served.values().checkValues(request))
+                .isEqualTo(CheckValuesResponse.newBuilder().setSucceeded(true).setRevision(record).build());
+        put("b", "");
+        assertThat(served.values().checkValues(request).getSucceeded()).isFalse();
     }
 
     @Test
