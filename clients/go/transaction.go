@@ -70,6 +70,26 @@ func Missing(key string) Compare {
 	return Compare{message: &pb.Compare{Key: sendable(key), Given: &pb.Compare_Exists{Exists: false}}}
 }
 
+// unchangedSince requires that no key with a prefix was put or deleted after a revision.
+func unchangedSince(prefix string, revision int64) Compare {
+	given := &pb.Compare_PrefixUnchangedSince{PrefixUnchangedSince: revision}
+	return Compare{message: &pb.Compare{Key: sendable(prefix), Given: given}}
+}
+
+// check evaluates compares with a read, which is linearizable if its options are nil.
+func (c *Client) check(ctx context.Context, compares []Compare, options *pb.ReadOptions) (*pb.CheckValuesResponse, error) {
+	request := &pb.CheckValuesRequest{Namespace: c.namespace, Read: options}
+	for _, each := range compares {
+		request.Compares = append(request.Compares, each.message)
+	}
+	return read(ctx, c, c.values().CheckValues, request)
+}
+
+// atLeast returns the options of a read that needs no quorum.
+func atLeast(revision int64) *pb.ReadOptions {
+	return &pb.ReadOptions{Consistency: &pb.ReadOptions_AtLeastRevision{AtLeastRevision: revision}}
+}
+
 func compare(key, relation string, message *pb.Compare) Compare {
 	known := false
 	if message.Relation, known = relations[relation]; !known {

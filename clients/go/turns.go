@@ -7,34 +7,39 @@ import (
 	"time"
 )
 
-// turnMax limits the time of a turn without a call. Turns only save work, so a slow function need not keep
-// others waiting. A slow cluster ends no turn, because further attempts would only slow it down more.
-const turnMax = time.Second
+// The limits of the time of a turn without a call. Turns only save work, so a function that hangs need not keep others
+// waiting. Each turn that ends for this reason doubles the limit of its queues, so that slow functions do not keep
+// undoing each other. A slow cluster ends no turn, because further attempts would only slow it down more.
+const (
+	turnLimitMin = time.Second
+	turnLimitMax = 16 * time.Second
+)
 
 // turns lets the updates of each key in one client run one after the other. An update joins the queues of all its
 // keys in one step, so all queues have the same order, and nothing can deadlock.
 type turns struct {
-	mu        sync.Mutex
-	queues    map[string]*keyQueue // only those that are not empty
-	succeeded time.Time            // when the last update did
+	mu         sync.Mutex
+	queues     map[string]*keyQueue // only those that are not empty
+	progressed time.Time            // when the cluster has last served an update to its end
 }
 
 type keyQueue struct {
-	list.List       // of *turn
-	written   int64 // the revision at which the last turn has written the key
+	list.List // of *turn
+	limit     time.Duration
 }
 
 type turn struct {
 	keys  []string
 	begun chan struct{}
+	waits bool // whether it could not begin at once
 
 	// These need the mutex.
-	places  []*list.Element // one for each key; nil after the end
-	behind  int             // the number of queues in which it is not the first
-	written int64           // the last write of its keys by an earlier turn, if that is known
-	began   time.Time
-	limit   *time.Timer
-	calls   int // those to the cluster that are under way
+	places []*list.Element // one for each key; nil after the end
+	behind int             // the number of queues in which it is not the first
+	began  time.Time
+	limit  time.Duration
+	timer  *time.Timer
+	calls  int // those to the cluster that are under way
 }
 
 // join needs at least one key, and none twice.
@@ -45,13 +50,14 @@ func (all *turns) join(keys []string) *turn {
 	for _, key := range keys {
 		queue := all.queues[key]
 		if queue == nil {
-			queue = &keyQueue{}
+			queue = &keyQueue{limit: turnLimitMin}
 			all.queues[key] = queue
 		} else {
 			t.behind++
 		}
 		t.places = append(t.places, queue.PushBack(t))
 	}
+	t.waits = t.behind > 0
 	all.beginIfFirst(t)
 	return t
 }
@@ -61,10 +67,10 @@ func (all *turns) beginIfFirst(t *turn) {
 		return
 	}
 	for _, key := range t.keys {
-		t.written = max(t.written, all.queues[key].written)
+		t.limit = max(t.limit, all.queues[key].limit)
 	}
 	t.began = time.Now()
-	t.limit = time.AfterFunc(turnMax, func() { all.leaveIfIdle(t) })
+	t.timer = time.AfterFunc(t.limit, func() { all.leaveIfIdle(t) })
 	close(t.begun)
 }
 
@@ -73,9 +79,9 @@ func (all *turns) call(t *turn) (ended func()) {
 	count := func(change int) {
 		all.mu.Lock()
 		defer all.mu.Unlock()
-		if t != nil && t.places != nil && t.limit != nil {
+		if t != nil && t.places != nil && t.timer != nil {
 			t.calls += change
-			t.limit.Reset(turnMax)
+			t.timer.Reset(t.limit)
 		}
 	}
 	count(1)
@@ -84,7 +90,12 @@ func (all *turns) call(t *turn) (ended func()) {
 
 func (all *turns) leaveIfIdle(t *turn) {
 	all.mu.Lock()
-	isIdle := t.calls == 0
+	isIdle := t.calls == 0 && t.places != nil
+	if isIdle {
+		for _, key := range t.keys {
+			all.queues[key].limit = min(2*t.limit, turnLimitMax)
+		}
+	}
 	all.mu.Unlock()
 	if isIdle {
 		all.leave(t)
@@ -94,7 +105,7 @@ func (all *turns) leaveIfIdle(t *turn) {
 // leaveIfOld is called between two attempts. An update that always loses to other clients must not keep its turn.
 func (all *turns) leaveIfOld(t *turn) {
 	all.mu.Lock()
-	isOld := t != nil && time.Since(t.began) >= turnMax
+	isOld := t != nil && time.Since(t.began) >= turnLimitMin
 	all.mu.Unlock()
 	if isOld {
 		all.leave(t)
@@ -108,8 +119,8 @@ func (all *turns) leave(t *turn) {
 	if t == nil || t.places == nil {
 		return
 	}
-	if t.limit != nil {
-		t.limit.Stop()
+	if t.timer != nil {
+		t.timer.Stop()
 	}
 	for i, key := range t.keys {
 		queue := all.queues[key]
@@ -124,24 +135,18 @@ func (all *turns) leave(t *turn) {
 	t.places = nil
 }
 
-// succeed records an update that has written these keys.
-func (all *turns) succeed(revision int64, keys ...string) {
+func (all *turns) progress() {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	all.succeeded = time.Now()
-	for _, key := range keys {
-		if queue := all.queues[key]; queue != nil {
-			queue.written = revision
-		}
-	}
+	all.progressed = time.Now()
 }
 
-// lastSuccess returns since, unless an update has succeeded later.
-func (all *turns) lastSuccess(since time.Time) time.Time {
+// lastProgress returns since, unless the cluster has served an update later.
+func (all *turns) lastProgress(since time.Time) time.Time {
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	if all.succeeded.After(since) {
-		return all.succeeded
+	if all.progressed.After(since) {
+		return all.progressed
 	}
 	return since
 }

@@ -11,14 +11,13 @@ func IsReading(tx *Tx) (is bool) {
 func TestTurnsBeginInTheOrderOfArrivalAndLeaveNothingBehind(t *testing.T) {
 	all := &turns{queues: map[string]*keyQueue{}}
 	first := all.join([]string{"a"})
-	first.limit.Stop()
+	first.timer.Stop()
 	cancelled, both, last := all.join([]string{"a"}), all.join([]string{"a", "b"}), all.join([]string{"b"})
 	if all.leave(cancelled); isClosed(both.begun) || isClosed(last.begun) {
 		t.Fatal("a turn has begun before an earlier one has ended")
 	}
-	all.succeed(7, "a")
-	if all.leave(first); !isClosed(both.begun) || both.written != 7 {
-		t.Fatal("the next turn has not begun with the write of the previous one")
+	if all.leave(first); !isClosed(both.begun) {
+		t.Fatal("the next turn has not begun")
 	}
 	if all.leave(both); !isClosed(last.begun) {
 		t.Fatal("the last turn has not begun")

@@ -22,15 +22,16 @@ type Tx struct {
 	mu         sync.Mutex
 	revision   int64
 	read       map[string]Value  // the zero Value for a missing key
+	listed     map[string]bool   // the prefixes
 	written    map[string][]byte // nil for a deletion
 	unfinished int               // the number of reads
 	failure    error
 	isOver     bool
 }
 
-// Transact calls change, and stores its writes together if no key that it has read was changed meanwhile. Otherwise
-// it calls change again, so that must have no side effects. Turns, pauses and errors are those of [Client.Update].
-// An attempt can write 128 keys after it has read 128.
+// Transact calls change, and stores its writes together if nothing that it has read or listed was changed meanwhile.
+// Otherwise it calls change again, so that must have no side effects. Turns, pauses and errors are those of
+// [Client.Update]. An attempt can write 128 keys after it has read 128 keys or prefixes.
 func (c *Client) Transact(ctx context.Context, change func(tx *Tx) error, conditions ...Condition) error {
 	if change == nil {
 		return noFunction("Transact")
@@ -40,17 +41,36 @@ func (c *Client) Transact(ctx context.Context, change func(tx *Tx) error, condit
 		return only.err
 	}
 	u := &updater{client: c}
-	return u.run(ctx, nil, func() (conflict bool, _ error) {
-		tx := &Tx{updater: u, read: map[string]Value{}, written: map[string][]byte{}}
-		err := tx.run(ctx, change)
-		if errors.Is(tx.failure, ErrRevisionCompacted) {
-			return true, tx.failure
-		}
-		if err = cmp.Or(err, tx.failure); err != nil || len(tx.written) == 0 && len(only.fences) == 0 {
-			return false, err
+	return u.run(ctx, func() error {
+		tx := &Tx{updater: u, read: map[string]Value{}, listed: map[string]bool{}, written: map[string][]byte{}}
+		writes := false
+		err := u.compute(ctx, tx.conditions, func() (bool, error) {
+			err := tx.run(ctx, change)
+			if errors.Is(tx.failure, ErrRevisionCompacted) {
+				return false, conflict{tx.failure}
+			}
+			writes = len(tx.written) > 0 || len(only.fences) > 0
+			return writes, cmp.Or(err, tx.failure)
+		})
+		if err != nil || !writes {
+			return err
 		}
 		return tx.commit(ctx, only)
 	})
+}
+
+// conditions are true if nothing that the function has read has changed. After an outage there is nothing to check.
+func (tx *Tx) conditions() (all []Compare) {
+	if isOutage(tx.failure) || errors.Is(tx.failure, ErrRevisionCompacted) {
+		return nil
+	}
+	for key, value := range tx.read {
+		all = append(all, RevisionIs(key, "==", value.Revision))
+	}
+	for prefix := range tx.listed {
+		all = append(all, unchangedSince(prefix, tx.revision))
+	}
+	return all
 }
 
 // run calls the function. After that, nothing changes the fields of tx.
@@ -61,28 +81,29 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error) error {
 		tx.mu.Lock()
 		defer tx.mu.Unlock()
 		if tx.isOver = true; tx.unfinished > 0 {
-			tx.failure = invalid("the function of Transact returned during a call of Get; wait for its goroutines")
+			tx.failure = invalid("the function of Transact returned during a read; wait for its goroutines")
 		}
 	}()
 	tx.ctx = ctx
 	return change(tx)
 }
 
-func (tx *Tx) commit(ctx context.Context, only conditions) (conflict bool, _ error) {
-	u, read, written := tx.updater, slices.Sorted(maps.Keys(tx.read)), slices.Sorted(maps.Keys(tx.written))
-	if len(read) > 0 && !u.turn.covers(read) {
-		if err := u.awaitTurn(ctx, read); err != nil {
-			return false, err
+func (tx *Tx) commit(ctx context.Context, only conditions) error {
+	u := tx.updater
+	u.keys = slices.AppendSeq(u.keys, maps.Keys(tx.read))
+	for prefix := range tx.listed {
+		u.keys = append(u.keys, prefix+"*")
+	}
+	if u.turn == nil && len(u.keys) > 0 {
+		if err := u.awaitTurn(ctx); err != nil {
+			return err
 		}
-		if u.turn.written > tx.revision { // an update ahead has changed a key, so the commit is not worth a request
-			return true, mismatch()
+		if u.turn.waits { // the updates ahead have probably changed a key
+			return errOutdated
 		}
 	}
-	var t Transaction
-	for _, key := range read {
-		t.When = append(t.When, RevisionIs(key, "==", tx.read[key].Revision))
-	}
-	for _, key := range written {
+	t := Transaction{When: tx.conditions()}
+	for _, key := range slices.Sorted(maps.Keys(tx.written)) {
 		if data := tx.written[key]; data == nil {
 			t.Then = append(t.Then, OpDelete(key))
 		} else {
@@ -92,14 +113,10 @@ func (tx *Tx) commit(ctx context.Context, only conditions) (conflict bool, _ err
 	ctx, cancel := u.limited(ctx)
 	defer cancel()
 	result, err := u.client.commit(ctx, t, only)
-	if err != nil {
-		return false, err
+	if err == nil && !result.Succeeded {
+		return conflict{mismatch()}
 	}
-	if !result.Succeeded {
-		return true, mismatch()
-	}
-	u.client.turns.succeed(result.Revision, written...)
-	return false, nil
+	return err
 }
 
 func mismatch() *Error {
@@ -110,25 +127,68 @@ func mismatch() *Error {
 // Get returns the data of a key, which is nil only if the key does not exist. All reads of an attempt have one
 // revision, and see its own writes.
 func (tx *Tx) Get(key string) (data []byte, _ error) {
-	if err := tx.step(func() error { tx.unfinished++; return nil }); err != nil {
-		return nil, err
-	}
-	tx.reading.Lock()
-	defer tx.reading.Unlock()
-	var revision int64
-	var isKnown bool
-	err := tx.step(func() error {
-		revision = tx.revision
-		data, isKnown = tx.known(key)
-		return nil
+	err := tx.inOrder(func(revision int64) error {
+		isKnown := false
+		if err := tx.step(func() error { data, isKnown = tx.known(key); return nil }); err != nil || isKnown {
+			return err
+		}
+		found, err := tx.updater.get(tx.ctx, key, revision)
+		if err != nil {
+			return err
+		}
+		return tx.step(func() error {
+			if found.Found {
+				data = append([]byte{}, found.Value.Value...)
+			}
+			tx.revision, tx.read[key] = found.Revision, Value{data, found.Value.GetModRevision()}
+			return nil
+		})
 	})
-	if err == nil && !isKnown {
-		data, err = tx.fetch(key, revision)
-	}
-	if err = tx.step(func() error { tx.unfinished--; return err }); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	return bytes.Clone(data), nil
+}
+
+// List returns the data of all keys with a prefix, as [Tx.Get] would. The attempt has a conflict if one of these keys
+// changes or disappears, or if another one appears.
+func (tx *Tx) List(prefix string) (map[string][]byte, error) {
+	values := map[string][]byte{}
+	err := tx.inOrder(func(revision int64) error {
+		listing, err := tx.updater.list(tx.ctx, prefix, revision)
+		if err != nil {
+			return err
+		}
+		return tx.step(func() error {
+			tx.revision, tx.listed[prefix] = listing.Revision, true
+			for _, entry := range listing.Entries {
+				values[entry.Key] = append([]byte{}, entry.Data...)
+			}
+			for key, data := range tx.written {
+				if data == nil {
+					delete(values, key)
+				} else if isUnder(prefix, key) {
+					values[key] = bytes.Clone(data)
+				}
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	return values, nil
+}
+
+// inOrder runs one read at a time. It passes the revision of the first one, or 0 to that read.
+func (tx *Tx) inOrder(read func(revision int64) error) error {
+	if err := tx.step(func() error { tx.unfinished++; return nil }); err != nil {
+		return err
+	}
+	tx.reading.Lock()
+	defer tx.reading.Unlock()
+	err := read(tx.revision) // only a read changes it
+	return tx.step(func() error { tx.unfinished--; return err })
 }
 
 // known needs the mutex.
@@ -138,26 +198,6 @@ func (tx *Tx) known(key string) ([]byte, bool) {
 	}
 	value, isRead := tx.read[key]
 	return value.Data, isRead
-}
-
-func (tx *Tx) fetch(key string, revision int64) (data []byte, _ error) {
-	found, err := tx.updater.get(tx.ctx, key, revision)
-	if err != nil {
-		return nil, err
-	}
-	err = tx.step(func() error {
-		if len(tx.read) == 0 {
-			tx.revision = found.Revision
-		}
-		value := Value{}
-		// No request can ask for the revision 0 of a new cluster.
-		if found.Found && found.Value.ModRevision <= tx.revision {
-			value = Value{append([]byte{}, found.Value.Value...), found.Value.ModRevision}
-		}
-		tx.read[key], data = value, value.Data
-		return nil
-	})
-	return data, err
 }
 
 // Put stores data when the function has succeeded. The last write of a key wins. Since nil stands for a missing key,

@@ -117,6 +117,16 @@ func testUpdates(t *testing.T, sidecar *synodtest.Sidecar) {
 		equal(t, fmt.Sprint(seen), "[false datatrue]")
 	})
 
+	t.Run("a panic counts only if the function has read the current value", func(t *testing.T) {
+		c, runs := client(t), 0
+		defer func() { equal(t, recover(), any(2)) }()
+		_, _ = c.Update(ctx, "panics", func(synod.Value) ([]byte, error) {
+			must(c.Put(ctx, "panics", data))
+			runs++
+			panic(runs)
+		})
+	})
+
 	t.Run("a transaction with a mistake stores nothing", func(t *testing.T) {
 		p := startProxy(t, sidecar)
 		c := client(t, synod.Endpoint(p.endpoint))

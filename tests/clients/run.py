@@ -18,6 +18,7 @@ import outage
 import replicas
 import restarts
 import scenarios
+import sizes
 import values
 from bank import Bank
 from cluster import Cluster, Failure, require, start
@@ -186,6 +187,10 @@ class Run:
             for driver, other, name, ratio_max in comparisons:
                 comparison = bench.compare(times[driver], times[other], name, ratio_max)
                 await self.report(f"a lock cycle of {driver.language} at {place}", comparison)
+
+    async def sizes(self) -> None:
+        for language, timing in (await sizes.measure(self.cluster, self.holders)).items():
+            await self.report(f"{language}: a change costs the same in a cache of 50,000 keys", sizes.compare(timing))
 
     async def _test(self, program: Path) -> None:
         log = self.logs / f"{program.name}.log"

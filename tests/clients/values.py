@@ -1,7 +1,9 @@
 """Runs value-cases.txt against a driver, and the cases for values that need a broken connection."""
 
+import asyncio
 import itertools
 import re
+import time
 import urllib.error
 from base64 import b64encode
 from collections.abc import Awaitable, Callable
@@ -14,6 +16,8 @@ from contest import LONG_TTL
 from driver import Command, Driver
 
 FIRST = "the-first-change"
+PARTITION_SECONDS = 4
+WRITES_IN_A_WAIT_MAX = 5
 LASTING = ("locks ", "bind ", "update ", "register ", "cache ", "candidate ")
 _namespaces = itertools.count(1)
 
@@ -104,14 +108,62 @@ class Case:
         require(end.get("text") == "-1,1" or end.get("maybe"), f"{transfer} hides that it was applied: {end}")
         await self.follow(["until get the-receiver 0 => 1@$a"])
 
+    async def slow_updates(self) -> None:
+        """slow updates of one key do not keep undoing each other"""
+        stored, runs = map(int, (await self._step("slow-increments", "n", "6", "1100")).split(" in "))
+        require(stored == 6 and runs <= 9, f"6 updates stored {stored} results in {runs} runs")
+
+    async def start_in_an_outage(self) -> None:
+        """a cache starts with its initial values while the sidecar is down, and catches up"""
+        await self.follow(["put p/stored 1 - => $a"])
+        await self._driver.finish(self._client, "force-close", "done")
+        await self._connect(self._proxy, "lazy")  # which refuses connections
+        await self.follow(["start $cache cache p/ p/own=1 => granted", "cached $cache => [p/own=1] stale"])
+        await self._proxy.open()
+        await self.follow(["until reach $cache 0 p/own => none", "until cached $cache => [p/stored=1] current"])
+
+    async def quick_wait(self) -> None:
+        """a cache needs no message of its watch to reach a revision that has changed none of its keys"""
+        await self.follow(["start $cache cache p/ => granted"])
+        waits = 0
+        for _ in range(10):
+            revision = await self._step("put", "other", "1", "-")
+            waiting = self._send(self._verb, "reach", "$cache", revision, "p/a")
+            for _ in range(WRITES_IN_A_WAIT_MAX):
+                if not waiting.events:
+                    await self._step("put", "other", "1", "-")
+            waits += not waiting.events
+            require(outcome(await answer(waiting)) == "none", f"{waiting} got {waiting.events}")
+        require(waits <= 7, f"{waits} of 10 waits took longer than {WRITES_IN_A_WAIT_MAX} writes")
+
+    async def end_of_a_partition(self) -> None:
+        """after a partition, a cache keeps the servers that register again, and drops one that does not"""
+        await self._use_proxy()
+        await self.follow(["rival p/a", "start $cache cache p/ => granted"])
+        await self._lose_rival_in_a_partition()
+        healed = time.monotonic()
+        await self.follow(["rival p/a", "put p/b 1 - => $b", "until cached $cache => [p/a=rival,p/b=1] current"])
+        if time.monotonic() - healed < PARTITION_SECONDS / 2:  # a server that is too slow may be dropped
+            views = [event["values"] for event in self._commands["$cache"].seen("view")]
+            require(all("p/a" in view for view in views), f"the cache lost its server: {views}")
+        await self._lose_rival_in_a_partition()
+        await self.follow(["until cached $cache => [p/b=1] current"])
+
+    async def _lose_rival_in_a_partition(self) -> None:
+        """The connections only hang. So the cache gets the deletion as a change, after a silence."""
+        self._proxy.answers.clear()
+        await self.follow(["rival-ends"])
+        await asyncio.sleep(PARTITION_SECONDS)
+        self._proxy.flow()
+
     async def _use_proxy(self) -> None:
         await self._driver.finish(self._client, "force-close", "done")
         await self._proxy.open()
         await self._connect(self._proxy)
 
-    async def _connect(self, target: Sidecar | Proxy) -> None:
+    async def _connect(self, target: Sidecar | Proxy, *identity: str) -> None:
         words = target.grpc, target.http, self._namespace, LONG_TTL * 1000, self._cluster.token_file
-        self._client = self._driver.send("connect", *words)
+        self._client = self._driver.send("connect", *words, *identity)
         await self._client.wait("done")
 
     async def _call(self, method: str, **request: object) -> dict:
@@ -191,7 +243,8 @@ class Case:
 
 def rounds() -> list[list[tuple[str, Callable[[Case], Awaitable[None]]]]]:
     """Returns the name and the steps of each case. Those that delete the history of all have a round of their own."""
-    usual = [(steps.__doc__, steps) for steps in (Case.lost_answer, Case.lost_transfer, Case.broken_watch)]
+    faults = Case.end_of_a_partition, Case.start_in_an_outage, Case.lost_answer, Case.lost_transfer, Case.broken_watch
+    usual = [(steps.__doc__, steps) for steps in (Case.slow_updates, Case.quick_wait, *faults)]
     compacting = []
     for block in Path(__file__).with_name("value-cases.txt").read_text().split("\ncase ")[1:]:
         name, *lines = block.strip().splitlines()

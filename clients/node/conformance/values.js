@@ -1,4 +1,7 @@
 // The commands of the driver for values and sets of locks (tests/clients/README.md).
+import { setTimeout as sleep } from "node:timers/promises";
+
+const VIEW_KEYS_MAX = 100;
 export const grants = new Map();
 const ends = new Map();
 
@@ -38,6 +41,23 @@ function transfer(client, held, from, to, amount) {
   }, fence(held));
 }
 
+/** Runs a transaction with these steps. Returns the number of runs, and what the last one has read. */
+async function script(client, ...steps) {
+  let [runs, shown] = [0, []];
+  const refusal = new Error("refused");
+  await client.transact(async (tx) => {
+    [runs, shown] = [runs + 1, []];
+    for (const [kind, ...fields] of steps.map((step) => step.split(":"))) {
+      if (kind === "get") shown.push(`[${(await tx.get(fields[0])) ?? ""}]`);
+      if (kind === "list") shown.push(`[${[...(await tx.list(text(fields[0])))].map((entry) => entry.join("="))}]`);
+      if (kind === "put" || kind === "delete") tx[kind](...fields);
+      if (kind === "fail") throw refusal;
+      if (kind === "meanwhile" && runs === 1) await client.commit({ then: [operation(undefined, ...fields)] });
+    }
+  }).catch((error) => (error === refusal ? shown.push("failed") : Promise.reject(error)));
+  return `${runs}: ${shown.join(" ")}`;
+}
+
 async function successes(count, call) {
   const results = await Promise.allSettled(Array.from({ length: Number(count) }, (_, i) => call(i)));
   return results.filter(({ status }) => status === "fulfilled").length;
@@ -64,6 +84,19 @@ const calls = {
     (await first(Number(count), client.changes(text(prefix), { fromRevision: BigInt(start) }))).map(showChange).join(" "),
   increment: async (client, key, held) => (await client.update(text(key), increment, fence(held))).data,
   increments: (client, key, count) => successes(count, () => client.update(key, increment)),
+  async slowIncrements(client, key, count, ms) {
+    let runs = 0;
+    return `${await successes(count, () => client.update(key, (data) => (runs++, sleep(Number(ms), increment(data)))))} in ${runs}`;
+  },
+  script,
+  async repeat(client, count, verb, ...words) {
+    for (let i = 0; i < count; i++) await calls[camel(verb)](client, ...words);
+    return "";
+  },
+  async reach(_, id, revision, key) {
+    await grants.get(id).waitFor(BigInt(revision));
+    return grants.get(id).get(key)?.data ?? "none";
+  },
   transfer,
   transfers: (client, a, b, count) => successes(count, (i) => transfer(client, "-", ...(i % 2 ? [b, a] : [a, b]), 1)),
   async batches(client, prefix, start, count) {
@@ -130,9 +163,10 @@ export function valueCommands(clients, emit) {
     },
     candidate: (id, client, name) => keepOpen(id, () => clients.get(client).candidate(name)),
     register: (id, client, key, data) => keepOpen(id, (signal) => clients.get(client).register(key, text(data), { signal })),
-    cache(id, client, prefix) {
-      const onChange = (view) => emit(id, "view", { values: Object.fromEntries([...view].map(([key, { data }]) => [key, `${data}`])) });
-      return keepOpen(id, () => clients.get(client).cache(text(prefix), { onChange }));
+    cache(id, client, prefix, entry) {
+      const texts = (view) => Object.fromEntries([...view].map(([key, { data }]) => [key, `${data}`]));
+      const onChange = (view) => view.size <= VIEW_KEYS_MAX && emit(id, "view", { values: texts(view) });
+      return keepOpen(id, () => clients.get(client).cache(text(prefix), { onChange, initial: entry && new Map([entry.split("=")]) }));
     },
     async update(id, client, key) {
       const { ended } = untilEnd(id);

@@ -1,22 +1,38 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { toName } from "./data.js";
-import { check, closed, invalid, SynodError } from "./errors.js";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { isUnder, toData, toName, toNumber } from "./data.js";
+import { check, closed, invalid, show, SynodError } from "./errors.js";
 import { readOptions } from "./options.js";
+import { Snapshot } from "./snapshot.js";
+import { toValue } from "./transaction.js";
 import { atMost, event } from "./waiting.js";
-import { views } from "./watch.js";
 import { textOf } from "./work.js";
 
 /** @import { Connection, Value } from "./values.js" */
 /** @typedef {(values: ReadonlyMap<string, Readonly<Value>>) => unknown} Listener */
+/** @typedef {Record<string, string | Uint8Array> | ReadonlyMap<string, string | Uint8Array>} Initial */
 
 const PAUSE_MS = 1000;
+/** The silence that counts as an outage. A watch has a message at least every second. */
+const OUTAGE_MS_MIN = 2000;
+/** The longest wait for bound keys that are gone after an outage. */
+const GRACE_MS_MAX = 10_000;
 
 /** All values under a prefix, which it follows in the background. It keeps its last view during an outage. */
 export class Cache {
   #client;
   #prefix;
-  /** @type {ReadonlyMap<string, Readonly<Value>> | undefined} */
+  /** @type {Snapshot | undefined} */
   #values;
+  /** The values have all changes up to this revision. */
+  #revision = -1n;
+  /**
+   * The calls of `waitFor` that wait for the next message.
+   * @type {Set<() => void>}
+   */
+  #waiters = new Set();
+  #heardMs = Infinity;
+  /** Until then, the cache shows no view with fewer bound keys. */
+  #grace = { untilMs: 0, boundKeys: 0 };
   #isCurrent = false;
   #isNotifying = false;
   #closing = new AbortController();
@@ -43,10 +59,18 @@ export class Cache {
    * @param {Connection} client
    * @param {string} prefix
    * @param {Listener} [onChange]
+   * @param {Initial} [initial]
    */
-  static async open(client, prefix, onChange) {
-    await client.started();
+  static async open(client, prefix, onChange, initial) {
     const cache = new Cache(client, prefix);
+    if (initial !== undefined) {
+      if (client.isClosed()) throw closed();
+      cache.#values = cache.#snapshotOf(initial);
+      if (onChange) void cache.#notify(onChange);
+      void cache.#run(onChange);
+      return cache;
+    }
+    await client.started();
     void cache.#run(onChange).finally(cache.#decided.fire);
     await atMost(client.timeoutMs, cache.#decided.fired);
     if (cache.#values) return cache;
@@ -54,11 +78,13 @@ export class Cache {
     throw client.isClosed() ? closed() : (cache.#error ?? client.timedOut());
   }
 
-  /** The values at one revision. The map never changes, and neither may its buffers. This makes no request and no copy. */
+  /**
+   * The values at one revision. The map never changes, and neither may its buffers. This makes no request and no copy.
+   * @returns {ReadonlyMap<string, Readonly<Value>>}
+   */
   get values() {
-    if (this.#client.isClosed()) throw closed();
-    if (this.#closing.signal.aborted || !this.#values) throw new SynodError("The cache is closed. Create a new one.", "CLIENT_CLOSED");
-    return this.#values;
+    this.#checkOpen();
+    return /** @type {Snapshot} */ (this.#values);
   }
 
   /** Whether it follows the cluster at this moment. */
@@ -72,9 +98,32 @@ export class Cache {
    */
   get(key) {
     readOptions("cache.get", undefined, arguments[1]);
-    check(toName("key", key).startsWith(this.#prefix), `the key is "${key}"; this cache has only keys that begin with "${this.#prefix}"`);
-    check(this.#prefix !== "" || !key.startsWith("@"), `the key is "${key}"; this cache has only keys without @NAMESPACE/`);
-    return this.values.get(key);
+    return this.values.get(this.#checked(key));
+  }
+
+  /**
+   * Resolves when the cache has all changes up to a revision, such as that of a write, or a fencing token. If the cache
+   * has not heard of that revision yet, it asks the sidecar, which needs no quorum. With 0n, it waits for the first values
+   * of the cluster. It fails after the timeout of the client.
+   * @param {bigint} revision
+   */
+  async waitFor(revision) {
+    readOptions("cache.waitFor", undefined, arguments[1]);
+    const wanted = BigInt(toNumber("the revision", revision));
+    const deadline = performance.now() + this.#client.timeoutMs;
+    for (this.#checkOpen(); this.#revision < wanted; this.#checkOpen()) {
+      if (performance.now() >= deadline) {
+        const message = `The cache of "${this.#prefix}" has not reached the revision ${wanted} in time. Check the revision, the sidecar and its quorum.`;
+        throw new SynodError(message, "UNAVAILABLE", { unavailable: true, cause: this.#error });
+      }
+      const reached = this.#revision;
+      if (reached >= 0n) await this.#skipAhead(reached, wanted, deadline);
+      if (this.#revision !== reached) continue;
+      const { fire, fired } = event();
+      this.#waiters.add(fire);
+      await atMost(Math.min(deadline - performance.now(), PAUSE_MS), fired);
+      this.#waiters.delete(fire);
+    }
   }
 
   async close() {
@@ -89,8 +138,64 @@ export class Cache {
     return this.#closing.signal.aborted || this.#client.isClosed();
   }
 
+  #checkOpen() {
+    if (this.#client.isClosed()) throw closed();
+    if (this.#closing.signal.aborted || !this.#values) throw new SynodError("The cache is closed. Create a new one.", "CLIENT_CLOSED");
+  }
+
+  /** @param {string} key */
+  #checked(key) {
+    if (isUnder(this.#prefix, toName("key", key))) return key;
+    const allowed = this.#prefix ? `that begin with "${this.#prefix}"` : "without @NAMESPACE/";
+    throw invalid(`the key is "${key}"; this cache has only keys ${allowed}`);
+  }
+
+  /** @param {Initial} initial */
+  #snapshotOf(initial) {
+    const isPlain = Object.prototype.toString.call(initial) === "[object Object]";
+    check(isPlain || initial instanceof Map, `initial is ${show(initial)}; use an object or a Map of whole keys and values`);
+    const items = (isPlain ? Object.entries(initial) : [.../** @type {Map<string, string>} */ (initial)]).map(([key, value]) => (
+      { key: this.#checked(key), value: Object.freeze({ data: toData(value), revision: 0n }), bound: false }
+    ));
+    return new Snapshot(items.sort((a, b) => (a.key < b.key ? -1 : 1)));
+  }
+
   /**
-   * Makes one call at a time, until the listener has had the newest view.
+   * Saves the wait for a bookmark if no key has changed. After an error, the watch still reports the revision.
+   * @param {bigint} reached
+   * @param {bigint} wanted
+   * @param {number} deadline
+   */
+  async #skipAhead(reached, wanted, deadline) {
+    const request = { compares: [{ key: this.#prefix, prefixUnchangedSince: `${reached}` }], read: { atLeastRevision: `${wanted}` } };
+    const answer = await this.#client.call("ValueService/CheckValues", request, { deadline }).catch(() => undefined);
+    if (!answer?.succeeded) return;
+    const revision = BigInt(answer.revision);
+    if (reached <= this.#revision && this.#revision < revision) this.#revision = revision;
+  }
+
+  /**
+   * Handles each message. The outage that has cut this client off may also have ended the sessions of live servers.
+   * @param {Snapshot} newest
+   * @param {bigint} revision
+   */
+  #show(newest, revision) {
+    const now = performance.now();
+    const silenceMs = now - this.#heardMs;
+    this.#heardMs = now;
+    if (this.#values && silenceMs >= OUTAGE_MS_MIN) {
+      this.#grace = { untilMs: now + Math.min(silenceMs, GRACE_MS_MAX), boundKeys: Snapshot.boundKeys(this.#values) };
+    }
+    this.#isCurrent = Snapshot.boundKeys(newest) >= this.#grace.boundKeys || now >= this.#grace.untilMs;
+    if (!this.#isCurrent) return;
+    if (newest !== this.#values || revision > this.#revision) this.#revision = revision;
+    this.#values = newest;
+    this.#error = undefined;
+    for (const fire of this.#waiters) fire();
+  }
+
+  /**
+   * Makes one call at a time, and at most one in each turn of the event loop, until the listener has had the newest view.
    * @param {Listener} onChange
    */
   async #notify(onChange) {
@@ -102,6 +207,7 @@ export class Cache {
       } catch (error) {
         this.#client.log(`onChange of the cache of "${this.#prefix}" has failed. ${textOf(error, "stack")}`);
       }
+      await setImmediate();
     }
     this.#isNotifying = false;
   }
@@ -117,12 +223,12 @@ export class Cache {
     let logged = "";
     while (!this.#isClosed) {
       try {
-        for await (const view of follow(`watch/${encodeURIComponent(this.#prefix)}`, views, { signal, onRetry })) {
+        for await (const { newest, revision } of follow(`watch/${encodeURIComponent(this.#prefix)}`, snapshots, { signal, onRetry })) {
           if (this.#isClosed) return;
-          this.#values = freeze(view);
-          this.#isCurrent = true;
+          const previous = this.#values;
+          this.#show(newest, revision);
           logged = "";
-          if (onChange && !this.#isNotifying) void this.#notify(onChange);
+          if (onChange && !this.#isNotifying && this.#values !== previous) void this.#notify(onChange);
           this.#decided.fire();
         }
       } catch (error) {
@@ -138,14 +244,27 @@ export class Cache {
 }
 
 /**
- * All readers share a view, and Object.freeze does not protect the content of a map.
- * @param {Map<string, Value>} view
+ * Yields the values of the cluster after each message, also after a bookmark.
+ * @param {AsyncIterable<any>} messages
  */
-function freeze(view) {
-  for (const value of view.values()) Object.freeze(value);
-  return Object.defineProperties(view, { set: { value: refuse }, delete: { value: refuse }, clear: { value: refuse } });
+async function* snapshots(messages) {
+  let newest = new Snapshot([]);
+  const listed = [];
+  for await (const { snapshot, changes, revision } of messages) {
+    for (const stored of snapshot?.values ?? []) listed.push(toItem(stored));
+    if (snapshot?.more) continue;
+    if (snapshot) newest = new Snapshot(listed.splice(0));
+    if (changes) newest = Snapshot.after(newest, changes.events.map(toItemChange));
+    yield { newest, revision: BigInt(revision) };
+  }
 }
 
-function refuse() {
-  throw invalid("The values of a cache cannot be changed. Write with the client, or copy them with new Map(values).");
+/** @param {any} stored */
+function toItem(stored) {
+  return { key: stored.key, value: Object.freeze(toValue(stored)), bound: stored.boundSessionId !== "0" };
+}
+
+/** @param {any} event */
+function toItemChange({ put, deletion }) {
+  return put ? { key: put.key, item: toItem(put) } : { key: deletion.key };
 }

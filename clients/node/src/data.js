@@ -48,6 +48,15 @@ export function toNumber(name, number, greatest = 2n ** 63n - 1n) {
 }
 
 /**
+ * The empty prefix covers no key of another namespace.
+ * @param {string} prefix
+ * @param {string} key
+ */
+export function isUnder(prefix, key) {
+  return key.startsWith(prefix) && (prefix !== "" || !key.startsWith("@"));
+}
+
+/**
  * The sidecar checks the characters. It would read a missing prefix as all keys.
  * @param {"key" | "prefix" | "name"} kind
  * @param {string} name

@@ -40,7 +40,7 @@ const OPTIONS = {
   delete: ["ifRevision", "whileHeld"],
   update: ["whileHeld"],
   transact: ["whileHeld"],
-  cache: ["onChange"],
+  cache: ["onChange", "initial"],
   deletePrefix: ["whileHeld"],
   commit: ["when", "then", "otherwise", "whileHeld"],
   "the operation put": ["put", "value", "boundTo"],

@@ -2,16 +2,21 @@ import { SynodError } from "./errors.js";
 import { Alarm, CALLS_MAX, event, tooManyCalls } from "./waiting.js";
 
 /**
- * Turns only save work, so a slow, hanging or nested function must not hold the others up for longer. The time
- * of a call to the cluster does not count, because further attempts would only slow it down more.
+ * Turns only save work, so a hanging or nested function must not hold the others up for longer. Each turn that ends for this
+ * reason doubles the time for its queues, so that slow functions stop undoing each other. The time of a call to the cluster
+ * does not count, because further attempts would only slow it down more.
  */
 const TURN_MS = 1000;
+const TURN_MS_MAX = 16_000;
 
 /**
- * The turns for one key in the order of their arrival, and when an update of the key last came to its end.
- * @typedef {{ turns: Set<Turn>, progressMs: number }} Queue
+ * The turns for one key in the order of their arrival, and their time without a call.
+ * @typedef {{ turns: Set<Turn>, turnMs: number }} Queue
  */
-/** @typedef {{ queues: Map<string, Queue>, waiting: number, timeoutMs: number }} Line */
+/**
+ * All queues of a client. `progressMs` is when the cluster has last served an update to its end.
+ * @typedef {{ queues: Map<string, Queue>, waiting: number, timeoutMs: number, progressMs: number }} Line
+ */
 
 /**
  * The place of one update among those of its client. It has its turn when it is the first in the queues of all its keys.
@@ -28,7 +33,7 @@ export class Turn {
   #queues = new Map();
   /** The number of queues in which it is not the first. */
   #behind = 0;
-  /** When it joined the queues, or an update ahead of it last succeeded. */
+  /** When it joined the queues, or an update last ended. */
   #countedMs = 0;
   /** The number of its calls that are under way. */
   #calls = 0;
@@ -44,12 +49,9 @@ export class Turn {
     this.deadline = performance.now() + line.timeoutMs;
   }
 
-  /**
-   * Whether it has asked for all these keys, even if its turn has ended since.
-   * @param {string[]} keys
-   */
-  covers(keys) {
-    return keys.every((key) => this.#keys.has(key));
+  /** Whether it has asked for a turn, even if that has ended since. */
+  get hasAsked() {
+    return this.#keys.size > 0;
   }
 
   /**
@@ -58,7 +60,7 @@ export class Turn {
    * @param {string[]} keys
    */
   async take(keys) {
-    if (this.covers(keys) && this.#queues.size === this.#keys.size) return undefined;
+    if (keys.every((key) => this.#keys.has(key)) && this.#queues.size === this.#keys.size) return undefined;
     this.#leave();
     if (this.#line.waiting >= CALLS_MAX) throw tooManyCalls();
     for (const key of keys) this.#keys.add(key);
@@ -69,7 +71,7 @@ export class Turn {
     await this.#decided.fired;
     this.#line.waiting--;
     if (!this.#behind) return this.#waitsUntil;
-    const message = `No earlier update of the same keys has succeeded within ${this.#line.timeoutMs} ms, so this one has stored nothing. Try again later.`;
+    const message = `No update of this client has succeeded within ${this.#line.timeoutMs} ms, so this one has stored nothing. Try again later.`;
     throw new SynodError(message, "UNAVAILABLE", { unavailable: true });
   }
 
@@ -95,10 +97,7 @@ export class Turn {
 
   /** @param {boolean} isProgress whether the cluster has served this update */
   end(isProgress) {
-    for (const key of isProgress ? this.#keys : []) {
-      const queue = this.#line.queues.get(key);
-      if (queue) queue.progressMs = performance.now();
-    }
+    if (isProgress) this.#line.progressMs = performance.now();
     this.#leave();
   }
 
@@ -111,7 +110,7 @@ export class Turn {
     this.#decided = event();
     this.#countedMs = performance.now();
     for (const key of this.#keys) {
-      const queue = this.#line.queues.get(key) ?? { turns: new Set(), progressMs: 0 };
+      const queue = this.#line.queues.get(key) ?? { turns: new Set(), turnMs: TURN_MS };
       if (queue.turns.add(this).size > 1) this.#behind++;
       this.#line.queues.set(key, queue);
       this.#queues.set(key, queue);
@@ -127,11 +126,9 @@ export class Turn {
   }
 
   #extendDeadline() {
-    for (const { progressMs } of this.#queues.values()) {
-      if (progressMs <= this.#countedMs) continue;
-      this.deadline += progressMs - this.#countedMs;
-      this.#countedMs = progressMs;
-    }
+    const excusedMs = Math.max(0, this.#line.progressMs - this.#countedMs);
+    this.deadline += excusedMs;
+    this.#countedMs += excusedMs;
   }
 
   #begin() {
@@ -142,7 +139,12 @@ export class Turn {
   }
 
   #limit() {
-    this.#alarm.set(TURN_MS, () => this.#calls || this.#leave());
+    const turnMs = Math.max(...this.#queues.values().map((queue) => queue.turnMs));
+    this.#alarm.set(turnMs, () => {
+      if (this.#calls) return;
+      for (const queue of this.#queues.values()) queue.turnMs = Math.min(2 * turnMs, TURN_MS_MAX);
+      this.#leave();
+    });
   }
 
   #leave() {

@@ -1,12 +1,12 @@
 // Updates by a function: the loop that `update` and `transact` share, and what the function of `transact` gets.
 import { setTimeout as sleep } from "node:timers/promises";
-import { toData, toName } from "./data.js";
-import { check, invalid, RevisionCompacted, SynodError } from "./errors.js";
+import { isUnder, toData, toName } from "./data.js";
+import { check, invalid, isTemporary, RevisionCompacted, SynodError } from "./errors.js";
 import { readOptions } from "./options.js";
 import { toValue } from "./transaction.js";
 import { Turn } from "./turns.js";
 
-/** @import { Condition, Operation, Value } from "./values.js" */
+/** @import { Connection, Operation, Value } from "./values.js" */
 
 /** The range of the longest pause between two attempts. */
 const PAUSE_MS_MIN = 10;
@@ -20,39 +20,119 @@ export class Conflict {
   }
 }
 
+/** Ends an attempt whose reads may be too old. The next one begins at once. A call has at most two of these. */
+export const OUTDATED = new Conflict(new SynodError("The reads of the attempt are outdated.", "REVISION_MISMATCH"));
+
 /**
- * Repeats an attempt until it has no conflict, or the timeout has passed.
- * @template T
- * @param {import("./turns.js").Line} line
- * @param {string[]} keys those that are known at the start
- * @param {(deadline: number | undefined, claim: (keys: string[]) => Promise<number | undefined>, turn: Turn) => Promise<T | Conflict>} attempt
- *   gets the deadline of its first read. Before it writes, it claims the keys that it has found, and gets the deadline of the write
- * @returns {Promise<T>}
+ * The attempts of one call of `update` or `transact`. The first one reads without a quorum, because its write checks the reads
+ * anyway. If it writes nothing, a linearizable check takes the place of the write. After a conflict or a failed check, the
+ * reads are linearizable.
  */
-export async function repeat(line, keys, attempt) {
-  const turn = new Turn(line);
-  let isProgress = true;
-  try {
-    for (let pauseMs = PAUSE_MS_MIN; ; ) {
-      let hasReadInTurn = true;
-      const claim = async (/** @type {string[]} */ found) => {
-        hasReadInTurn = turn.covers(found);
-        return hasReadInTurn ? undefined : turn.take(found);
-      };
-      const result = await attempt(await turn.take(keys), claim, turn);
-      if (!(result instanceof Conflict)) return result;
-      if (performance.now() >= turn.deadline) throw result.error;
-      if (!hasReadInTurn) continue; // the conflict may have been with this client, which the turn now prevents
-      turn.leaveIfOld();
-      await sleep(Math.random() * pauseMs);
-      pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
-    }
-  } catch (error) {
-    isProgress = !(error instanceof SynodError); // a function that refuses its update is no outage
-    throw error;
-  } finally {
-    turn.end(isProgress);
+export class Attempts {
+  #client;
+  /**
+   * Those for the turn of the next attempt.
+   * @type {string[]}
+   */
+  #keys = [];
+  #asksQuorum = false;
+  /**
+   * For the request after a wait.
+   * @type {number | undefined}
+   */
+  #deadline;
+  turn;
+
+  /**
+   * @param {Connection} client
+   * @param {import("./turns.js").Line} line
+   */
+  constructor(client, line) {
+    this.#client = client;
+    this.turn = new Turn(line);
   }
+
+  /**
+   * Repeats an attempt until it has no conflict, or the timeout has passed.
+   * @template T
+   * @param {string[]} keys those that are known at the start
+   * @param {() => Promise<T | Conflict>} attempt
+   * @returns {Promise<T>}
+   */
+  async repeat(keys, attempt) {
+    this.#keys = keys;
+    let isProgress = true;
+    try {
+      for (let pauseMs = PAUSE_MS_MIN; ; ) {
+        this.#deadline = (await this.turn.take(this.#keys)) ?? this.#deadline;
+        const result = await attempt();
+        if (!(result instanceof Conflict)) return result;
+        if (result === OUTDATED) continue;
+        if (performance.now() >= this.turn.deadline) throw result.error;
+        this.#asksQuorum = true;
+        this.turn.leaveIfOld();
+        await sleep(Math.random() * pauseMs);
+        pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+      }
+    } catch (error) {
+      isProgress = !(error instanceof SynodError); // a function that refuses its update is no outage
+      throw error;
+    } finally {
+      this.turn.end(isProgress);
+    }
+  }
+
+  /**
+   * Call this before a write, with what the attempt has read. It resolves to false if the attempt had to wait for its turn,
+   * because the updates ahead have probably changed that.
+   * @param {string[]} keys
+   */
+  async claim(keys) {
+    this.#keys = keys;
+    if (this.turn.hasAsked) return true;
+    this.#deadline = await this.turn.take(keys);
+    return this.#deadline === undefined;
+  }
+
+  /**
+   * @param {string} method
+   * @param {object} request
+   * @param {string} [revision] that of the first read of the attempt, unless this is that read
+   */
+  read(method, request, revision) {
+    return this.#call(method, { ...request, read: this.#asksQuorum && !revision ? {} : { atLeastRevision: revision ?? "0" } });
+  }
+
+  /**
+   * Resolves to whether the reads were linearizable. If the sidecar refuses the check, the next attempt needs none.
+   * @param {object[]} compares
+   * @returns {Promise<boolean>}
+   */
+  async confirm(compares) {
+    if (this.#asksQuorum || !compares.length) return true;
+    this.#asksQuorum = true;
+    try {
+      return (await this.#call("CheckValues", { compares })).succeeded;
+    } catch (error) {
+      if (isOutage(error)) throw error;
+      return false;
+    }
+  }
+
+  /**
+   * @param {string} method
+   * @param {object} request
+   */
+  #call(method, request) {
+    const deadline = this.#deadline;
+    this.#deadline = undefined;
+    return this.turn.during(this.#client.call(`ValueService/${method}`, request, { deadline }));
+  }
+}
+
+/** @param {unknown} error */
+function isOutage(error) {
+  return error instanceof SynodError && isTemporary(error);
 }
 
 /**
@@ -60,13 +140,15 @@ export async function repeat(line, keys, attempt) {
  * @typedef {object} Tx
  * @property {(key: string) => Promise<Buffer | undefined>} get resolves to the bytes of a key, or to undefined if it does
  *   not exist. It sees the earlier writes of the function
+ * @property {(prefix: string) => Promise<Map<string, Buffer>>} list resolves to the bytes of all keys with a prefix, as
+ *   `get` would. A key that appears there is a conflict too
  * @property {(key: string, value: string | Uint8Array) => void} put
  * @property {(key: string) => void} delete
  */
 
 /** One call of the function of `transact`, with its reads and writes. */
 export class Attempt {
-  #read;
+  #attempts;
   /**
    * The revision of the first read.
    * @type {Promise<string> | undefined}
@@ -86,14 +168,19 @@ export class Attempt {
    */
   #failure;
   /**
-   * That no key has changed since it was read.
-   * @type {Condition[]}
+   * That nothing has changed since it was read.
+   * @type {({ key: string, modRevision: string } | { key: string, prefixUnchangedSince: string })[]}
    */
-  conditions = [];
+  compares = [];
 
-  /** @param {(key: string, atRevision?: string) => Promise<any>} read */
-  constructor(read) {
-    this.#read = read;
+  /** @param {Attempts} attempts */
+  constructor(attempts) {
+    this.#attempts = attempts;
+  }
+
+  /** The keys for its turn. */
+  get keys() {
+    return this.compares.map((compare) => ("modRevision" in compare ? compare.key : `${compare.key}*`));
   }
 
   /** @returns {Operation[]} */
@@ -115,12 +202,13 @@ export class Attempt {
       check(!this.#unawaited.size, "The function of transact has never awaited one of its reads. Await each tx.get.");
       const task = scope.unfinishedTask();
       check(!task, `The function of transact has ended while one of its tasks still waits ${task}. Await all its work.`);
+      this.#hasEnded = true;
       return result;
     } catch (error) {
-      if (this.#failure instanceof RevisionCompacted) return new Conflict(this.#failure);
-      throw error;
-    } finally {
       this.#hasEnded = true;
+      if (this.#failure instanceof RevisionCompacted) return new Conflict(this.#failure);
+      if (isOutage(this.#failure) || (await this.#attempts.confirm(this.compares))) throw error;
+      return OUTDATED;
     }
   }
 
@@ -133,6 +221,7 @@ export class Attempt {
   #newTx() {
     return {
       get: (key, surplus = undefined) => this.#watched(this.#get(key, surplus)),
+      list: (prefix, surplus = undefined) => this.#watched(this.#list(prefix, surplus)),
       put: (key, value, surplus = undefined) => this.#call("tx.put", key, surplus, () => this.#writes.set(key, toData(value))),
       delete: (key, surplus = undefined) => this.#call("tx.delete", key, surplus, () => this.#writes.set(key, undefined)),
     };
@@ -140,8 +229,9 @@ export class Attempt {
 
   /**
    * Records whether the function asks for the result of a read.
-   * @param {Promise<Buffer | undefined>} read
-   * @returns {Promise<Buffer | undefined>}
+   * @template T
+   * @param {Promise<T>} read
+   * @returns {Promise<T>}
    */
   #watched(read) {
     read.catch(() => {}); // `run` reports the error, so a forgotten await must not end the process
@@ -187,11 +277,35 @@ export class Attempt {
    */
   async #get(key, surplus) {
     this.#call("tx.get", key, surplus);
+    if (!this.#writes.has(key) && !this.#reads.has(key)) this.#reads.set(key, this.#fetch(key));
+    const data = this.#writes.has(key) ? this.#writes.get(key) : (await this.#finish(this.#reads.get(key)))?.data;
+    return data && Buffer.from(data);
+  }
+
+  /**
+   * @param {string} prefix
+   * @param {unknown} surplus
+   */
+  async #list(prefix, surplus) {
+    this.#call("tx.list", prefix, surplus);
+    const written = [...this.#writes].filter(([key]) => isUnder(prefix, key));
+    const { values, revision } = await this.#finish(this.#inOrder((atRevision) => this.#fetchAll(prefix, atRevision)));
+    this.compares.push({ key: prefix, prefixUnchangedSince: revision });
+    for (const [key, data] of written) {
+      if (data) values.set(key, Buffer.from(data));
+      else values.delete(key);
+    }
+    return written.length ? new Map([...values].sort(([a], [b]) => (a < b ? -1 : 1))) : values;
+  }
+
+  /**
+   * @template T
+   * @param {T} read
+   */
+  async #finish(read) {
     this.#unfinished++;
     try {
-      if (!this.#writes.has(key) && !this.#reads.has(key)) this.#reads.set(key, this.#fetch(key));
-      const data = this.#writes.has(key) ? this.#writes.get(key) : (await this.#reads.get(key))?.data;
-      return data && Buffer.from(data);
+      return await read;
     } catch (error) {
       this.#failure ??= error;
       throw error;
@@ -200,14 +314,36 @@ export class Attempt {
     }
   }
 
+  /**
+   * All later reads wait for the first one, and get its revision.
+   * @template {{ revision: string }} T
+   * @param {(atRevision?: string) => Promise<T>} read
+   */
+  #inOrder(read) {
+    const response = this.#revision?.then(read) ?? read();
+    if (!this.#revision) (this.#revision = response.then(({ revision }) => revision)).catch(() => {}); // each read reports it
+    return response;
+  }
+
   /** @param {string} key */
   async #fetch(key) {
-    // The sidecar would read revision 0 as the newest. At that revision, no key existed.
-    const response = this.#revision?.then((revision) => (revision === "0" ? {} : this.#read(key, revision))) ?? this.#read(key);
-    if (!this.#revision) (this.#revision = response.then(({ revision }) => revision)).catch(() => {}); // each read reports it
-    const { found, value } = await response;
-    const stored = found ? toValue(value) : undefined;
-    this.conditions.push({ key, revision: stored?.revision ?? 0n });
-    return stored;
+    const { found, value } = await this.#inOrder((atRevision) => this.#attempts.read("GetValue", { key, atRevision }, atRevision));
+    this.compares.push({ key, modRevision: found ? value.modRevision : "0" });
+    return found ? toValue(value) : undefined;
+  }
+
+  /**
+   * @param {string} prefix
+   * @param {string} [atRevision]
+   */
+  async #fetchAll(prefix, atRevision) {
+    /** @type {Map<string, Buffer>} */
+    const values = new Map();
+    for (let pageToken = "", revision = atRevision; ; ) {
+      const page = await this.#attempts.read("ListValues", { range: { prefix }, atRevision, pageToken }, revision);
+      for (const stored of page.values) values.set(stored.key, toValue(stored).data);
+      if (!page.nextPageToken) return { values, revision: /** @type {string} */ (page.revision) };
+      [pageToken, revision] = [page.nextPageToken, page.revision];
+    }
   }
 }

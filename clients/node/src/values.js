@@ -7,7 +7,7 @@ import { Fencing } from "./fences.js";
 import { readOptions } from "./options.js";
 import { Scope } from "./scope.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
-import { Attempt, Conflict, repeat } from "./updates.js";
+import { Attempt, Attempts, Conflict, OUTDATED } from "./updates.js";
 import { readBatches, views } from "./watch.js";
 
 /** @import { Candidate } from "./candidate.js" */
@@ -120,7 +120,7 @@ export class Values {
    */
   constructor(client) {
     this.#client = client;
-    this.#line = { queues: new Map(), waiting: 0, timeoutMs: client.timeoutMs };
+    this.#line = { queues: new Map(), waiting: 0, timeoutMs: client.timeoutMs, progressMs: 0 };
   }
 
   /**
@@ -132,7 +132,8 @@ export class Values {
    */
   async get(key, options) {
     const { atRevision = 0n } = readOptions("get", options, arguments[2]);
-    const { found, value } = await this.#read(toName("key", key), toNumber("atRevision", atRevision));
+    const request = { key: toName("key", key), atRevision: toNumber("atRevision", atRevision) };
+    const { found, value } = await this.#client.call("ValueService/GetValue", request);
     return found ? toValue(value) : undefined;
   }
 
@@ -202,13 +203,20 @@ export class Values {
     Scope.checkOutside("update", this);
     const fencing = this.#fencing(readOptions("update", conditions, arguments[3]).whileHeld);
     await this.#client.started();
-    return repeat(this.#line, [key], async (deadline, _, turn) => {
-      const { found, value } = await turn.during(this.#read(key, "0", deadline));
-      const current = found ? toValue(value) : undefined;
-      const data = toData(await new Scope(this).run(() => change(current?.data)));
+    const attempts = new Attempts(this.#client, this.#line);
+    return attempts.repeat([key], async () => {
+      const { found, value } = await attempts.read("GetValue", { key });
+      const modRevision = found ? value.modRevision : "0";
+      let data;
       try {
-        const request = { ...keyRequest(key, current?.revision ?? 0n), value: data.toString("base64") };
-        return { data, revision: BigInt((await turn.during(this.#write("PutValue", request, fencing))).revision) };
+        data = toData(await new Scope(this).run(() => change(found ? toValue(value).data : undefined)));
+      } catch (error) {
+        if (await attempts.confirm([{ key, modRevision }])) throw error;
+        return OUTDATED;
+      }
+      try {
+        const request = { key, ifModRevision: modRevision, value: data.toString("base64") };
+        return { data, revision: BigInt((await attempts.turn.during(this.#write("PutValue", request, fencing))).revision) };
       } catch (error) {
         if (error instanceof SynodError && error.reason === "REVISION_MISMATCH" && !error.maybeApplied) return new Conflict(error);
         throw error;
@@ -217,8 +225,8 @@ export class Values {
   }
 
   /**
-   * Like `update`, for up to 128 keys: `work` reads and writes through `tx`, and its writes are stored together if no key
-   * that it has read was changed meanwhile. Otherwise it is called again. This resolves to its result. `work` must
+   * Like `update`, for up to 128 keys: `work` reads and writes through `tx`, and its writes are stored together if nothing
+   * that it has read or listed was changed meanwhile. Otherwise it is called again. This resolves to its result. `work` must
    * await all its tasks, and cannot call `update` or `transact` of this client.
    * @template T, O
    * @param {(tx: Tx) => T | Promise<T>} work
@@ -231,16 +239,18 @@ export class Values {
     Scope.checkOutside("transact", this);
     const fencing = this.#fencing(readOptions("transact", conditions, arguments[2]).whileHeld);
     await this.#client.started();
-    return repeat(this.#line, [], async (deadline, claim, turn) => {
-      const attempt = new Attempt((key, atRevision) => turn.during(this.#read(key, atRevision, atRevision ? undefined : deadline)));
+    const attempts = new Attempts(this.#client, this.#line);
+    return attempts.repeat([], async () => {
+      const attempt = new Attempt(attempts);
       const result = await attempt.run(new Scope(this, { tracksTasks: true }), work);
       if (result instanceof Conflict) return result;
-      const { conditions, operations } = attempt;
-      if (!operations.length && !fencing.forRequest().length) return result;
-      const request = { compares: conditions.map(toCompare), success: operations.map(toOperation) };
-      const writeDeadline = await claim(conditions.map(({ key }) => key));
+      const { compares, operations } = attempt;
+      if (!operations.length && !fencing.forRequest().length) return (await attempts.confirm(compares)) ? result : OUTDATED;
+      const request = { compares, success: operations.map(toOperation) };
+      const isInTurn = await attempts.claim(attempt.keys);
       attempt.checkCalls();
-      const { succeeded } = await turn.during(this.#write("Commit", request, fencing, writeDeadline));
+      if (!isInTurn) return OUTDATED;
+      const { succeeded } = await attempts.turn.during(this.#write("Commit", request, fencing));
       const message = "Others always changed the keys of the transaction first, so it has stored nothing. Try again, or raise timeoutMs.";
       return succeeded ? result : new Conflict(new SynodError(message, "REVISION_MISMATCH"));
     });
@@ -301,12 +311,14 @@ export class Values {
   /**
    * Reads all values under a prefix, and keeps them current in the background until the cache or the client is closed.
    * @param {string} [prefix]
-   * @param {{ onChange?: import("./cache.js").Listener }} [options] `onChange` gets each view, the first too. It is not
-   *   awaited, and its errors are logged
+   * @param {{ onChange?: import("./cache.js").Listener, initial?: import("./cache.js").Initial }} [options] `onChange` gets the
+   *   first view, and then the newest one after each change; its errors are logged. With `initial`, this resolves at once, also
+   *   while the cluster is down. The cache is not current, and has these values with the revision 0n, until those of the
+   *   cluster replace them all. Errors of the cluster are then logged
    */
   async cache(prefix = "", options) {
-    const { onChange } = readOptions("cache", options, arguments[2]);
-    return Cache.open(this.#client, toName("prefix", prefix), onChange);
+    const { onChange, initial } = readOptions("cache", options, arguments[2]);
+    return Cache.open(this.#client, toName("prefix", prefix), onChange, initial);
   }
 
   /**
@@ -343,15 +355,6 @@ export class Values {
     return this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
   }
 
-  /**
-   * @param {string} key
-   * @param {string} [atRevision]
-   * @param {number} [deadline]
-   */
-  #read(key, atRevision, deadline) {
-    return this.#client.call("ValueService/GetValue", { key, atRevision }, { deadline });
-  }
-
   /** @param {Fences} [whileHeld] */
   #fencing(whileHeld) {
     return new Fencing(this.#client.namespace(), whileHeld);
@@ -361,11 +364,10 @@ export class Values {
    * @param {string} method
    * @param {object} request
    * @param {Fencing} fencing
-   * @param {number} [deadline]
    */
-  #write(method, request, fencing, deadline) {
+  #write(method, request, fencing) {
     const fences = fencing.forRequest();
-    const write = this.#client.call(`ValueService/${method}`, { ...request, fences }, { writes: true, deadline });
+    const write = this.#client.call(`ValueService/${method}`, { ...request, fences }, { writes: true });
     for (const { writes } of [...enclosingBlocks(), ...fencing.claims]) writes.add(write);
     return write;
   }

@@ -1,9 +1,12 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { isTemporary, RevisionCompacted, SynodError } from "./errors.js";
 import { RETRY_MS } from "./sidecar.js";
 import { toChange, toValue } from "./transaction.js";
 
 /** @import { Batch, Value } from "./values.js" */
+
+/** After this time with messages that have already arrived, the event loop gets a turn, so that sessions are renewed. */
+const BUSY_MS_MAX = 10;
 
 /**
  * Yields the states that `read` finds in a stream, and opens the stream again after each temporary error. The timeout
@@ -31,7 +34,7 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, onRetry,
     let current = false;
     const start = position ? `&start_revision=${position()}` : "";
     // The errors of `onCurrent` must not look like those of the stream.
-    const states = untilError(read(sidecar.stream(path + start, Math.max(1, leftMs()), signal)), (error) => {
+    const states = untilError(read(withPauses(sidecar.stream(path + start, Math.max(1, leftMs()), signal))), (error) => {
       cause = error;
     });
     try {
@@ -95,6 +98,17 @@ export async function* readBatches(messages, position) {
     }
     yield* batches;
     if (BigInt(revision) >= position.next) position.next = BigInt(revision) + 1n;
+  }
+}
+
+/** @param {AsyncIterable<any>} messages */
+async function* withPauses(messages) {
+  let pausedMs = performance.now();
+  for await (const message of messages) {
+    yield message;
+    if (performance.now() - pausedMs < BUSY_MS_MAX) continue;
+    await setImmediate();
+    pausedMs = performance.now();
   }
 }
 

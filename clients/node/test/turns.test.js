@@ -5,7 +5,7 @@ import { Turn } from "../src/turns.js";
 
 test("a turn outlasts a slow call, but not a slow function", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
-  const line = { queues: new Map(), waiting: 0, timeoutMs: 600_000 };
+  const line = { queues: new Map(), waiting: 0, timeoutMs: 600_000, progressMs: 0 };
   const [first, second] = [new Turn(line), new Turn(line)];
   let [hasBegun, answer] = [false, undefined];
   await first.take(["a"]);

@@ -436,8 +436,10 @@ def obey(verb, id, *words):
             in_thread(id, values.keep(id, partial(clients[client].bind, key, values.text(data)), emit))
         case "register", (client, key, data):
             in_thread(id, values.use(id, partial(clients[client].register, key, values.text(data)), emit))
-        case "cache", (client, prefix):
-            cache = partial(clients[client].cache, values.text(prefix), on_change=partial(show, id))
+        case "cache", (client, prefix, *initial):
+            options = {"initial": dict(each.split("=") for each in initial)} if initial else {}
+            options["on_change"] = lambda view: len(view) <= values.VIEW_KEYS_MAX and show(id, view)
+            cache = partial(clients[client].cache, values.text(prefix), **options)
             in_thread(id, values.use(id, cache, emit))
         case "candidate", (client, name):
             in_thread(id, values.use(id, partial(clients[client].candidate, name), emit))

@@ -2,9 +2,10 @@
 
 import asyncio
 import threading
+import time
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import aclosing, closing
+from contextlib import aclosing, closing, suppress
 from functools import partial
 from itertools import islice
 
@@ -24,6 +25,7 @@ from synod_client import (
     Value,
 )
 
+VIEW_KEYS_MAX = 100
 grants: dict[str, Hold | Candidate | Registration | Cache] = {}
 ends: dict[str, Callable[[], object]] = {}
 
@@ -94,6 +96,46 @@ async def transfer_async(source: str, target: str, amount: int, tx) -> str:
     return f"{int(await tx.get(source) or 0)},{int(await tx.get(target) or 0)}"
 
 
+class Script:
+    """The function of a transaction with these steps. It notes its runs, and what the last one has read."""
+
+    def __init__(self, client: Client, steps: tuple[str, ...]) -> None:
+        self._client, self._steps, self._runs, self._shown = client, steps, 0, []
+
+    def __call__(self, tx) -> None:
+        for read in self._reads(tx):
+            self._show(read)
+
+    async def run_async(self, tx) -> None:
+        for read in self._reads(tx):
+            self._show(await read)
+
+    def __str__(self) -> str:
+        return f"{self._runs}: {' '.join(self._shown)}"
+
+    def _show(self, read: bytes | dict[str, bytes] | None) -> None:
+        entries = [f"{key}={data.decode()}" for key, data in read.items()] if isinstance(read, dict) else None
+        self._shown.append(f"[{(read or b'').decode() if entries is None else ','.join(entries)}]")
+
+    def _reads(self, tx):
+        self._runs, self._shown = self._runs + 1, []
+        for step in self._steps:
+            match step.split(":"):
+                case "get", key:
+                    yield tx.get(key)
+                case "list", prefix:
+                    yield tx.list_values(text(prefix))
+                case "put", key, data:
+                    tx.put(key, data)
+                case "delete", key:
+                    tx.delete(key)
+                case ["fail"]:
+                    self._shown.append("failed")
+                    raise LookupError
+                case "meanwhile", *fields if self._runs == 1:
+                    self._client.commit(then=[operation(None, *fields)])
+
+
 async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> str:
     """Makes one call, in its form for asyncio or for threads."""
 
@@ -102,7 +144,7 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
             return await getattr(client, f"{name}_async")(*arguments, **options)
         return await asyncio.to_thread(getattr(client, name), *arguments, **options)
 
-    async def successes(name, each_arguments):
+    async def successes(name, each_arguments, with_asyncio=with_asyncio):
         with ThreadPoolExecutor(len(each_arguments)) as threads:
             in_thread = partial(asyncio.get_running_loop().run_in_executor, threads, getattr(client, name))
             start = partial(call, name) if with_asyncio else in_thread
@@ -150,6 +192,27 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
             return (await call("update", text(key), increment, **fence(*held))).data.decode()
         case "increments", (key, count):
             return await successes("update", [(key, increment)] * int(count))
+        case "slow-increments", (key, count, ms):
+            runs = []
+
+            def slowly(data):
+                runs.append(time.sleep(int(ms) / 1000))
+                return increment(data)
+
+            return f"{await successes('update', [(key, slowly)] * int(count), with_asyncio=False)} in {len(runs)}"
+        case "script", steps:
+            script = Script(client, steps)
+            with suppress(LookupError):
+                await call("transact", script.run_async if with_asyncio else script)
+            return str(script)
+        case "repeat", (count, *repeated):
+            for _ in range(int(count)):
+                await value(client, with_asyncio, *repeated)
+            return ""
+        case "reach", (id, revision, key):
+            cache, wanted = grants[id], int(revision)
+            await (cache.wait_for_async(wanted) if with_asyncio else asyncio.to_thread(cache.wait_for, wanted))
+            return found.data.decode() if (found := cache.get(key)) else "none"
         case "transfer", (held, source, target, amount):
             return await call("transact", move(source, target, int(amount)), **fence(held))
         case "transfers", (a, b, count):

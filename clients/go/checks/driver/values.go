@@ -201,6 +201,43 @@ func successes(count int, call func(int) error) string {
 	return fmt.Sprint(succeeded.Load())
 }
 
+// script runs a transaction with these steps. It returns the number of runs, and what the last one has read.
+func script(ctx context.Context, c *synod.Client, steps []string) (string, error) {
+	var shown []string
+	runs, refusal := 0, errors.New("refused")
+	err := c.Transact(ctx, func(tx *synod.Tx) (err error) {
+		runs, shown = runs+1, nil
+		for _, step := range steps {
+			switch f := strings.Split(step, ":"); {
+			case err != nil:
+			case f[0] == "get":
+				data, _ := tx.Get(f[1])
+				shown = append(shown, fmt.Sprintf("[%s]", data))
+			case f[0] == "list":
+				values, _ := tx.List(text(f[1]))
+				var entries []string
+				for _, key := range slices.Sorted(maps.Keys(values)) {
+					entries = append(entries, fmt.Sprintf("%s=%s", key, values[key]))
+				}
+				shown = append(shown, "["+strings.Join(entries, ",")+"]")
+			case f[0] == "put":
+				err = tx.Put(f[1], []byte(f[2]))
+			case f[0] == "delete":
+				err = tx.Delete(f[1])
+			case f[0] == "fail":
+				err = refusal
+			case f[0] == "meanwhile" && runs == 1:
+				_, err = c.Commit(ctx, synod.Transaction{Then: []synod.Operation{operation(nil, f[1:])}})
+			}
+		}
+		return err
+	})
+	if err == refusal {
+		shown, err = append(shown, "failed"), nil
+	}
+	return fmt.Sprintf("%d: %s", runs, strings.Join(shown, " ")), err
+}
+
 func granted[T any](id string) T {
 	found, _ := grants.Load(id)
 	return found.(T)
@@ -243,6 +280,35 @@ func value(ctx context.Context, c *synod.Client, verb string, words []string) (s
 			_, err := c.Update(ctx, key, increment)
 			return err
 		}), nil
+	case "slow-increments":
+		var runs atomic.Int64
+		return successes(number(words[1]), func(int) error {
+			_, err := c.Update(ctx, key, func(old synod.Value) ([]byte, error) {
+				runs.Add(1)
+				time.Sleep(time.Duration(number(words[2])) * time.Millisecond)
+				return increment(old)
+			})
+			return err
+		}) + fmt.Sprint(" in ", runs.Load()), nil
+	case "script":
+		return script(ctx, c, words)
+	case "repeat":
+		for range number(key) {
+			if _, err := value(ctx, c, words[1], words[2:]); err != nil {
+				return "", err
+			}
+		}
+		return "", nil
+	case "reach":
+		cache := granted[*synod.Cache](key)
+		if err := cache.WaitFor(ctx, int64(number(words[1]))); err != nil {
+			return "", err
+		}
+		found, err := cache.Get(words[2])
+		if errors.Is(err, synod.ErrNotFound) {
+			return "none", nil
+		}
+		return string(found.Data), err
 	case "transfer":
 		_, conditions := fence(words[0])
 		return transfer(ctx, c, words[1], words[2], number(words[3]), conditions...)
@@ -284,6 +350,15 @@ func closeAtEnd(ctx context.Context, id string, result io.Closer, err error) {
 	report(id, err, nil)
 }
 
+const viewKeysMax = 100
+
+func openCache(ctx context.Context, c *synod.Client, prefix, initial string) (*synod.Cache, error) {
+	if key, data, isGiven := strings.Cut(initial, "="); isGiven {
+		return c.CacheFrom(prefix, map[string][]byte{key: []byte(data)}, nil)
+	}
+	return c.Cache(ctx, prefix, nil)
+}
+
 // obeyForValues runs a command for values or a set of locks. The command `end` cancels the context.
 func obeyForValues(ctx context.Context, c *synod.Client, words []string) {
 	switch id := words[1]; words[0] {
@@ -314,7 +389,16 @@ func obeyForValues(ctx context.Context, c *synod.Client, words []string) {
 		registration, err := c.Register(ctx, words[3], []byte(text(words[4])))
 		closeAtEnd(ctx, id, registration, err)
 	case "cache":
-		cache, err := c.Cache(ctx, text(words[3]), func(view map[string]synod.Value) { emitView(id, view) })
+		cache, err := openCache(ctx, c, text(words[3]), words[4])
+		if err == nil {
+			go func() {
+				for s := range cache.Snapshots(ctx) {
+					if s.Len() <= viewKeysMax {
+						emitView(id, maps.Collect(s.All()))
+					}
+				}
+			}()
+		}
 		closeAtEnd(ctx, id, cache, err)
 	case "candidate":
 		closeAtEnd(ctx, id, c.Candidate(words[3]), nil)

@@ -73,6 +73,11 @@ def checked_key(key: str) -> str:
     return key
 
 
+def is_under(prefix: str, key: str) -> bool:
+    """The empty prefix covers no key of another namespace."""
+    return key.startswith(prefix) and (bool(prefix) or not key.startswith("@"))
+
+
 def checked_list(name: str, given: Any, advice: str) -> list[Any]:
     is_list = isinstance(given, Iterable) and not isinstance(given, str | bytes | bytearray | Mapping)
     require(is_list, f"{name} is {given!r:.80}; use {advice}")

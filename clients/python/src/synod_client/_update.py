@@ -12,9 +12,9 @@ from contextvars import ContextVar
 from functools import partial
 from typing import Any
 
-from ._arguments import checked_bytes, checked_key, require, require_function, stored_value
+from ._arguments import checked_bytes, checked_key, is_under, require, require_function, stored_value
 from ._calls import Async, Caller, run_blocking
-from ._errors import InvalidArgument, ProcessBound, RevisionCompacted, SynodError, Unavailable
+from ._errors import InvalidArgument, ProcessBound, RevisionCompacted, SynodError, Unavailable, is_temporary
 from ._fences import Fences, Write
 from ._session import Session
 from ._sidecar import Message
@@ -62,48 +62,66 @@ class _Again(Exception):
         self.error = error
 
 
+class _Outdated(Exception):
+    """The reads of an attempt may be too old. The next one begins at once. An update has at most two of these."""
+
+
 class _Attempts:
-    """The attempts of one update, with their turns, their pauses and their time limit."""
+    """The attempts of one update, with their turns, their pauses and their time limit.
+
+    The first attempt reads without a quorum, because its write checks the reads anyway. If it writes nothing, a
+    linearizable check takes the place of the write. After a conflict or a failed check, the reads are linearizable.
+    """
 
     def __init__(self, caller: Caller, session: Session, fences: Fences, write: Write) -> None:
         self.caller, self._session, self._fences, self._write = caller, session, fences, write
         self._deadline = now() + session.sidecar.timeout
         self._turn = Turn(frozenset())
+        self._keys = frozenset[str]()  # for the turn of the next attempt
+        self._asks_quorum = False
         self._stalled = 0.0  # the time in the queue that counts towards the timeout of the next call
 
     async def run[Result](self, attempt: Callable[[_Attempts], Awaitable[Result]], keys: frozenset[str]) -> Result:
-        turns, pause_max = self._session.turns, _PAUSE_SECONDS_MIN
+        turns, pause_max, self._keys = self._session.turns, _PAUSE_SECONDS_MIN, keys
         try:
             while True:
-                await self.take_turn(keys | self._turn.keys, renew=True)
-                turn = self._turn
+                if self._turn.over or not self._keys <= self._turn.keys:
+                    await self._take_turn()
                 try:
                     result = await attempt(self)
-                    if self._turn.keys:
-                        turns.progressed = now()
+                    turns.progressed = now()
                     return result
+                except _Outdated:
+                    continue
                 except _Again as again:
                     if now() >= self._deadline:
                         raise again.error from None
-                if self._turn is turn:  # otherwise it has read without a turn, and probably lost to this client
-                    turns.leave_if_old(turn)
-                    await self._pause(_random.uniform(0, pause_max))
-                    pause_max = min(2 * pause_max, _PAUSE_SECONDS_MAX)
+                self._asks_quorum = True
+                turns.leave_if_old(self._turn)
+                await self._pause(_random.uniform(0, pause_max))
+                pause_max = min(2 * pause_max, _PAUSE_SECONDS_MAX)
         except Exception as error:
-            if self._turn.keys and not isinstance(error, SynodError):  # the function has refused what it has read
+            if not isinstance(error, SynodError):  # the function has refused what it has read
                 turns.progressed = now()
             raise
         finally:
             turns.leave(self._turn)
 
-    async def take_turn(self, keys: frozenset[str], renew: bool = False) -> None:
-        """Keeps a turn that has these keys. With `renew`, that turn must not be over."""
-        if (keys <= self._turn.keys and not (renew and self._turn.over)) or self._blocks_event_loop():
-            return
+    async def claim(self, keys: frozenset[str]) -> None:
+        """Call this before a write, with what the attempt has read. The updates ahead have probably changed that."""
+        self._keys |= keys
+        if keys and not self._turn.keys and await self._take_turn():
+            raise _Outdated
+
+    async def _take_turn(self) -> bool:
+        """Returns whether it had to wait."""
+        if self._blocks_event_loop():
+            return False
         turns, joined = self._session.turns, now()
         turns.leave(self._turn)
-        turn = self._turn = Turn(keys | self._turn.keys)
+        turn = self._turn = Turn(self._keys)
         turns.join(turn)
+        waits = turn.began is None
 
         def stalled() -> float:
             return now() - max(joined, turns.progressed)
@@ -115,11 +133,40 @@ class _Attempts:
         if turn.began is None or self._stalled >= timeout:
             text = "The update timed out behind other updates of this client, and stored nothing. Check the sidecar and its quorum."  # noqa: E501
             raise Unavailable(text, "UNAVAILABLE")
+        return waits
 
     async def read(self, key: str, at_revision: int = 0) -> tuple[Value | None, int]:
         """Also returns the revision of the state that it has read."""
-        answer = await self._call("ValueService/GetValue", {"key": key, "atRevision": at_revision}, writes=False)
+        request = {"key": key, "atRevision": at_revision, "read": self._read_options(at_revision)}
+        answer = await self._call("ValueService/GetValue", request, writes=False)
         return to_value(answer["value"]) if answer["found"] else None, int(answer["revision"])
+
+    async def read_all(self, prefix: str, at_revision: int) -> tuple[dict[str, bytes], int]:
+        request: Message = {"range": {"prefix": prefix}, "atRevision": at_revision}
+        values, revision = dict[str, bytes](), at_revision
+        while True:
+            request["read"] = self._read_options(revision)
+            page = await self._call("ValueService/ListValues", request, writes=False)
+            values.update((each["key"], to_value(each).data) for each in page["values"])
+            revision, request["pageToken"] = int(page["revision"]), page["nextPageToken"]
+            if not page["nextPageToken"]:
+                return values, revision
+
+    def _read_options(self, revision: int) -> Message:
+        return {} if self._asks_quorum and not revision else {"atLeastRevision": revision}
+
+    async def confirm(self, compares: list[Message]) -> None:
+        """Returns if the reads were linearizable. If the sidecar refuses the check, the next attempt needs none."""
+        if self._asks_quorum or not compares:
+            return
+        self._asks_quorum = True
+        try:
+            if (await self._call("ValueService/CheckValues", {"compares": compares}, writes=False))["succeeded"]:
+                return
+        except SynodError as error:
+            if is_temporary(error):
+                raise
+        raise _Outdated
 
     async def write(self, method: str, request: Message) -> Message:
         request = request | self._fences.message(self.caller.namespace)
@@ -165,11 +212,12 @@ class _Attempts:
 
 
 class _Writes(ProcessBound):
-    """One attempt of a transaction, without the public form of `get`."""
+    """One attempt of a transaction, without the public forms of its reads."""
 
     def __init__(self, attempts: _Attempts) -> None:
         self._attempts = attempts
         self._read: dict[str, Value | None] = {}
+        self._listed: set[str] = set()
         self._written: dict[str, tuple[bytes | None, Operation]] = {}
         self._reads: list[object] = []  # those that are unfinished
         self._first: dict[str, object] = {}
@@ -202,31 +250,78 @@ class _Writes(ProcessBound):
             raise
 
     def _get(self, key: str) -> Async[bytes | None]:
-        """The read begins in this call, so that a forgotten `await` is noticed."""
         with self._call():
-            written, read = self._written.get(checked_key(key)), object()
-            self._reads.append(read)
+            written = self._written.get(checked_key(key))
 
-        async def finish() -> bytes | None:
+        async def fetch(revision: int) -> int:
+            if key not in self._read:
+                self._read[key], revision = await self._attempts.read(key, revision)
+            return revision
+
+        async def get() -> bytes | None:
+            if written:
+                return written[0]
+            await self._in_order(fetch)
+            return value.data if (value := self._read[key]) else None
+
+        return self._begin(get)
+
+    def _list(self, prefix: str) -> Async[dict[str, bytes]]:
+        with self._call():
+            checked_key(prefix)
+        written = {key: data for key, (data, _) in self._written.copy().items() if is_under(prefix, key)}
+        stored: dict[str, bytes] = {}
+
+        async def fetch(revision: int) -> int:
+            values, revision = await self._attempts.read_all(prefix, revision)
+            stored.update(values)
+            return revision
+
+        async def list_values() -> dict[str, bytes]:
+            await self._in_order(fetch)
+            self._listed.add(prefix)
+            return {key: data for key, data in sorted((stored | written).items()) if data is not None}
+
+        return self._begin(list_values)
+
+    def _begin[Result](self, read: Callable[[], Awaitable[Result]]) -> Async[Result]:
+        """The read begins in this call, so that a forgotten `await` is noticed."""
+        self._reads.append(read)
+
+        async def finish() -> Result:
             with self._call():
-                data = written[0] if written else await self._stored(key, read)
+                result = await read()
                 self._reads.remove(read)
-                return data
+                return result
 
         return finish()
 
-    async def _stored(self, key: str, read: object) -> bytes | None:
-        if self._first.setdefault("read", read) is read:  # atomic
-            self._read[key], self._revision = await self._attempts.read(key)
+    async def _in_order(self, fetch: Callable[[int], Awaitable[int]]) -> None:
+        """The first read gets 0, and returns its revision. The others wait for that, and get it."""
+        if self._first.setdefault("read", fetch) is fetch:  # atomic
+            self._revision = await fetch(0)
             self._changes.notify()
+            return
         await self._attempts.caller.wait(self._changes, lambda: self._revision is None and not self._failures)
         if self._revision is None:
             raise self._failures[0]
-        if key not in self._read:  # at revision 0 there is no key, but the sidecar would read the newest
-            self._read[key] = (await self._attempts.read(key, self._revision))[0] if self._revision else None
-        return value.data if (value := self._read[key]) else None
+        await fetch(self._revision)
 
     async def _run(self, function: Callable[[Any], Any]) -> Any:
+        try:
+            result = await self._compute(function)
+        except _Again:
+            raise
+        except Exception:
+            if not any(isinstance(each, SynodError) and is_temporary(each) for each in self._failures):
+                await self._attempts.confirm(self._compares())
+            raise
+        await (
+            self._commit() if self._written or self._attempts.is_fenced else self._attempts.confirm(self._compares())
+        )
+        return result
+
+    async def _compute(self, function: Callable[[Any], Any]) -> Any:
         # Python may or may not count a local variable as an argument. It always counts the result of a call.
         this = weakref.ref(self)
         references = sys.getrefcount(this())
@@ -248,22 +343,24 @@ class _Writes(ProcessBound):
         # A task that never got the transaction cannot use it.
         if sys.getrefcount(this()) > references:
             require(not scope.has_tasks(), "The function returned while its tasks could still use tx. Await them.")
-        if self._written or self._attempts.is_fenced:
-            await self._commit()
         return result
 
     def _restart_if_compacted(self) -> None:
         if self._failures and isinstance(failure := self._failures[0], RevisionCompacted):
             raise _Again(failure)
 
+    def _compares(self) -> list[Message]:
+        """They are true if nothing that the function has read has changed."""
+        keys = (
+            Condition.revision(key, "==", value.revision if value else 0) for key, value in self._read.copy().items()
+        )
+        prefixes = ({"key": prefix, "prefixUnchangedSince": self._revision} for prefix in self._listed.copy())
+        return [*(each._message for each in keys), *prefixes]
+
     async def _commit(self) -> None:
-        await self._attempts.take_turn(frozenset(self._read))
-        when = (Condition.revision(key, "==", value.revision if value else 0) for key, value in self._read.items())
-        request = {
-            "compares": [each._message for each in when],
-            "success": [operation._message for _, operation in self._written.values()],
-        }
-        await self._attempts.write("ValueService/Commit", request)
+        await self._attempts.claim(frozenset([*self._read, *(f"{prefix}*" for prefix in self._listed)]))
+        success = [operation._message for _, operation in self._written.values()]
+        await self._attempts.write("ValueService/Commit", {"compares": self._compares(), "success": success})
 
 
 class Transaction(_Writes):
@@ -273,6 +370,10 @@ class Transaction(_Writes):
         """Returns the bytes of a key, or None. It sees the function's own writes; other reads share one revision."""
         return run_blocking(self._get(key))
 
+    def list_values(self, prefix: str) -> dict[str, bytes]:
+        """Returns the bytes of all keys under a prefix, as `get` would. A key that appears there is a conflict too."""
+        return run_blocking(self._list(prefix))
+
 
 class AsyncTransaction(_Writes):
     """Like `Transaction`, for `Client.transact_async()`."""
@@ -281,17 +382,26 @@ class AsyncTransaction(_Writes):
         """Like `Transaction.get()`. Await it."""
         return self._get(key)
 
+    def list_values(self, prefix: str) -> Async[dict[str, bytes]]:
+        """Like `Transaction.list_values()`. Await it."""
+        return self._list(prefix)
+
 
 async def update(caller: Caller, key: str, change: Update, fences: Fences) -> Value:
     require_function("change", change)
 
     async def attempt(attempts: _Attempts) -> Value:
         current, _ = await attempts.read(key)
-        with attempts.scope():
-            result = change(current.data if current else None)
-        _refuse_unfinished(result, "use a def that returns bytes or str")
-        data = checked_bytes(result)
-        request = {"key": key, "value": stored_value(data), "ifModRevision": current.revision if current else 0}
+        revision = current.revision if current else 0
+        try:
+            with attempts.scope():
+                result = change(current.data if current else None)
+            _refuse_unfinished(result, "use a def that returns bytes or str")
+            data = checked_bytes(result)
+            request = {"key": key, "value": stored_value(data), "ifModRevision": revision}
+        except Exception:
+            await attempts.confirm([Condition.revision(key, "==", revision)._message])
+            raise
         return Value(data, int((await attempts.write("ValueService/PutValue", request))["revision"]))
 
     return await _repeat(caller, fences, attempt, frozenset([checked_key(key)]))

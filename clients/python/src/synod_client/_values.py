@@ -1,11 +1,11 @@
 """The calls of a client that read, follow and bind values."""
 
-from collections.abc import AsyncGenerator, Generator, Iterator
+from collections.abc import AsyncGenerator, Generator, Iterator, Mapping
 from contextlib import aclosing, closing
 from functools import partial
 from itertools import groupby
 
-from ._arguments import checked_key, checked_number, checked_wait, key_request
+from ._arguments import ABSENT, checked_key, checked_number, checked_wait, key_request
 from ._bound_key import BoundKey
 from ._cache import Cache, OnChange
 from ._calls import Async, Caller, Calls, call_began, run_blocking, takes_arguments_at_once
@@ -56,13 +56,18 @@ class ValueCalls(Calls):
         """
         return run_blocking(Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=True))
 
-    def cache(self, prefix: str, *, on_change: OnChange | None = None) -> Cache:
+    def cache(
+        self, prefix: str, *, on_change: OnChange | None = None, initial: Mapping[str, bytes | str] = ABSENT
+    ) -> Cache:
         """Reads all values under a prefix, and keeps them current in the background, until it is closed.
 
         A thread calls `on_change` with the first state of `values`, and then with the newest one after each change. A
         slow `on_change` skips states, and does not delay the cache.
+
+        With `initial`, it returns at once, also while the cluster is down. The cache is not current, and has these
+        values with the revision 0, until those of the cluster replace them all. Errors of the cluster are logged.
         """
-        return run_blocking(Cache(self, prefix, on_change)._start(Caller(self, blocking=True)))
+        return run_blocking(Cache(self, prefix, on_change, initial)._start(Caller(self, blocking=True)))
 
     def watch(self, prefix: str = "", *, on_current: OnCurrent = None) -> Generator[dict[str, Value]]:
         """Yields all values under a prefix: at once, and after each change, until the client is closed.
@@ -111,9 +116,11 @@ class ValueCalls(Calls):
         """Like `register()`. If the task is cancelled, nothing remains."""
         return Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=False)
 
-    async def cache_async(self, prefix: str, *, on_change: OnChange | None = None) -> Cache:
+    async def cache_async(
+        self, prefix: str, *, on_change: OnChange | None = None, initial: Mapping[str, bytes | str] = ABSENT
+    ) -> Cache:
         """Like `cache()`, but `on_change` runs on this event loop, and may be an `async def`."""
-        return await Cache(self, prefix, on_change)._start(Caller(self, blocking=False))
+        return await Cache(self, prefix, on_change, initial)._start(Caller(self, blocking=False))
 
     def watch_async(self, prefix: str = "", *, on_current: OnCurrent = None) -> AsyncGenerator[dict[str, Value]]:
         """Like `watch()`, for `async for`."""

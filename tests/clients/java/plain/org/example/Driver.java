@@ -49,6 +49,7 @@ public final class Driver {
     private static final Map<String, FutureTask<Coordination>> CLIENTS = new ConcurrentHashMap<>();
     /** The thread of each lock or leadership. An interrupt cancels its wait, or releases it. */
     private static final Map<String, Thread> HOLDS = new ConcurrentHashMap<>();
+    private static final Set<Coordination> LAZY = ConcurrentHashMap.newKeySet();
     private static final Set<Shard> LOCATED = ConcurrentHashMap.newKeySet();
     private static final Map<String, Block> BLOCKS = new ConcurrentHashMap<>();
 
@@ -139,13 +140,18 @@ public final class Driver {
         if (!words[6].equals("-")) {
             builder.tokenFile(Path.of(words[6]));
         }
+        if (words.length > 7 && words[7].equals("lazy")) {
+            Coordination lazy = builder.connectLazily();
+            LAZY.add(lazy);
+            return lazy;
+        }
         return System.getenv("ONLY_JOBS") == null ? builder.connect() : builder.connectLazily();
     }
 
     private Coordination client() throws InterruptedException, ExecutionException {
         Coordination client = CLIENTS.get(words[2]).get();
         synchronized (client) {
-            if (client.session().state() == SessionState.EXPIRED) {
+            if (!LAZY.contains(client) && client.session().state() == SessionState.EXPIRED) {
                 client.renew();
             }
         }

@@ -29,7 +29,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -37,6 +39,7 @@ import java.util.stream.IntStream;
 
 /** The commands of the driver for values and sets of locks. */
 final class ValueCommands {
+    private static final int VIEW_KEYS_MAX = 100;
     /** Adds the fence of each command that holds something. */
     static final Map<String, UnaryOperator<Values>> FENCES = new ConcurrentHashMap<>();
     private static final Map<String, Registration> REGISTRATIONS = new ConcurrentHashMap<>();
@@ -49,6 +52,7 @@ final class ValueCommands {
     private final String[] words;
     private final Coordination client;
     private final Values values;
+    private boolean isRepeated;
 
     ValueCommands(Driver driver, String[] words, Coordination client) {
         this.driver = driver;
@@ -73,7 +77,7 @@ final class ValueCommands {
                 driver.print("done", "");
             }
             case "cache" -> {
-                try (Cache cache = values.cache(text(words[3]), view -> driver.show(texts(view)))) {
+                try (Cache cache = cache(text(words[3]))) {
                     CACHES.put(words[1], cache);
                     awaitEnd();
                 }
@@ -94,13 +98,27 @@ final class ValueCommands {
         }
     }
 
+    private Cache cache(String prefix) {
+        Consumer<Map<String, KeyValue>> show = view -> {
+            if (view.size() <= VIEW_KEYS_MAX) {
+                driver.show(texts(view));
+            }
+        };
+        String[] initial = words[words.length - 1].split("=");
+        return initial.length == 2
+                ? values.cacheFrom(prefix, Map.of(initial[0], Value.of(initial[1])), show)
+                : values.cache(prefix, show);
+    }
+
     private void awaitEnd() {
         driver.print("granted", ",\"tokens\":{}");
         end(words[1]).join();
     }
 
     private void done(Object text) {
-        driver.print("done", ",\"text\":\"" + text + '"');
+        if (!isRepeated) {
+            driver.print("done", ",\"text\":\"" + text + '"');
+        }
     }
 
     private void call(String verb, String key) throws InterruptedException, ExecutionException {
@@ -117,6 +135,13 @@ final class ValueCommands {
             case "increment" -> done(
                     fenced(words.length > 5 ? words[5] : "-").update(key, ValueCommands::increment).text());
             case "increments" -> done(atOnce(words[5], i -> values.update(key, ValueCommands::increment)));
+            case "slow-increments" -> done(slowIncrements(key, words[5], Long.parseLong(words[6])));
+            case "script" -> done(script(List.of(words).subList(4, words.length)));
+            case "repeat" -> repeat(Integer.parseInt(key));
+            case "reach" -> {
+                CACHES.get(key).waitFor(Long.parseLong(words[5]));
+                done(CACHES.get(key).get(words[6]).map(found -> found.value().text()).orElse("none"));
+            }
             case "transfer" -> done(transfer(fenced(words[4]), words[5], words[6], Long.parseLong(words[7])));
             case "transfers" -> done(
                     atOnce(words[6], i -> transfer(values, words[4 + i % 2], words[5 - i % 2], 1)));
@@ -127,6 +152,60 @@ final class ValueCommands {
             case "registered" -> done(REGISTRATIONS.get(key).isRegistered());
             case "cached" -> done(show(CACHES.get(key)));
             default -> commit(words[4]);
+        }
+    }
+
+    private void repeat(int count) throws InterruptedException, ExecutionException {
+        List<String> line = new ArrayList<>(List.of(words));
+        line.subList(3, 5).clear();
+        var repeated = new ValueCommands(driver, line.toArray(String[]::new), client);
+        repeated.isRepeated = true;
+        for (int i = 0; i < count; i++) {
+            repeated.run();
+        }
+        done("");
+    }
+
+    private String slowIncrements(String key, String count, long millis) throws InterruptedException {
+        AtomicInteger runs = new AtomicInteger();
+        return atOnce(count, i -> values.update(key, old -> {
+            runs.incrementAndGet();
+            new CompletableFuture<>().completeOnTimeout(old, millis, TimeUnit.MILLISECONDS).join();
+            return increment(old);
+        })) + " in " + runs;
+    }
+
+    /** Runs a transaction with these steps. Returns the number of runs, and what the last one has read. */
+    private String script(List<String> steps) {
+        AtomicInteger runs = new AtomicInteger();
+        List<String> shown = new ArrayList<>();
+        try {
+            values.transact(tx -> {
+                runs.incrementAndGet();
+                shown.clear();
+                steps.forEach(step -> step(tx, step.split(":"), runs.get() == 1, shown));
+                return null;
+            });
+        } catch (ArithmeticException refusal) {
+            shown.add("failed");
+        }
+        return runs + ": " + String.join(" ", shown);
+    }
+
+    private void step(Transaction tx, String[] fields, boolean isFirstRun, List<String> shown) {
+        switch (fields[0]) {
+            case "get" -> shown.add("[" + tx.get(fields[1]).map(Value::text).orElse("") + "]");
+            case "list" -> shown.add(tx.list(text(fields[1])).entrySet().stream()
+                    .map(each -> each.getKey() + "=" + each.getValue().text())
+                    .collect(Collectors.joining(",", "[", "]")));
+            case "put" -> tx.put(fields[1], Value.of(fields[2]));
+            case "delete" -> tx.delete(fields[1]);
+            case "fail" -> throw new ArithmeticException();
+            default -> {
+                if (isFirstRun) {
+                    values.commit().then(operation(fields)).run();
+                }
+            }
         }
     }
 

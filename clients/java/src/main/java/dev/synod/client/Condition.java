@@ -61,6 +61,11 @@ public final class Condition {
         return new Condition(Compare.newBuilder().setKey(key).setExists(false));
     }
 
+    /** Requires that no key with a prefix was put or deleted after a revision. */
+    static Condition unchangedSince(String prefix, long revision) {
+        return new Condition(Compare.newBuilder().setKey(prefix).setPrefixUnchangedSince(revision));
+    }
+
     private static Compare.Builder of(String key, Is is) {
         return Compare.newBuilder().setKey(key).setRelation(is.proto);
     }

@@ -32,6 +32,11 @@ public final class KeyRange {
                 dev.synod.coordination.v1.KeyRange.Bounds.newBuilder().setFrom(from).setEnd(end)).build());
     }
 
+    /** Returns whether a prefix covers a key. The empty prefix covers no key of another namespace. */
+    static boolean isUnder(String prefix, String key) {
+        return key.startsWith(prefix) && !(prefix.isEmpty() && key.startsWith("@"));
+    }
+
     dev.synod.coordination.v1.KeyRange proto() {
         return proto;
     }

@@ -4,14 +4,19 @@ import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.GetValueResponse;
 import io.grpc.Status;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,20 +28,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Transaction {
     private final String namespace;
-    /** Reads a key at a revision. */
-    private final BiFunction<String, Long, GetValueResponse> reader;
+    private final Update update;
     /** Held during each call, so that only one read can be the first. */
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, GetValueResponse> reads = new HashMap<>();
     private final Map<String, Optional<Value>> writes = new LinkedHashMap<>();
+    /** True if nothing that was read has changed. */
+    private final List<Condition> unchanged = new CopyOnWriteArrayList<>();
+    private final Set<String> turnKeys = new HashSet<>();
     /** The revision of the first read. */
     private long revision;
     private volatile @Nullable RuntimeException failure;
     private volatile boolean isOver;
 
-    Transaction(String namespace, BiFunction<String, Long, GetValueResponse> reader) {
+    Transaction(String namespace, Update update) {
         this.namespace = namespace;
-        this.reader = reader;
+        this.update = update;
     }
 
     /**
@@ -54,6 +61,28 @@ public final class Transaction {
         });
     }
 
+    /**
+     * Returns the values of all keys with a prefix, as {@link #get} would. The attempt has a conflict if one
+     * of these keys changes or disappears, or if another one appears.
+     */
+    public SortedMap<String, Value> list(String prefix) {
+        return call(() -> {
+            Listing listing = update.list(Objects.requireNonNull(prefix, "the prefix is null"), revision);
+            revision = listing.revision();
+            if (turnKeys.add(prefix + "*")) {
+                unchanged.add(Condition.unchangedSince(prefix, revision));
+            }
+            SortedMap<String, Value> values = new TreeMap<>();
+            listing.values().forEach(each -> values.put(each.key(), each.value()));
+            writes.forEach((key, value) -> {
+                if (KeyRange.isUnder(prefix, key)) {
+                    values.compute(key, (_, _) -> value.orElse(null));
+                }
+            });
+            return values;
+        });
+    }
+
     /** Sets the value of a key when the transaction commits. The last write to a key counts. */
     public void put(String key, Value value) {
         call(key, () -> write(key, Optional.of(Objects.requireNonNull(value, "the value is null"))));
@@ -66,16 +95,28 @@ public final class Transaction {
 
     /** Runs the function, and commits its writes. {@code commit} has the fences, if there are any. */
     <R extends @Nullable Object> R attempt(
-            Function<Transaction, R> function, Update update, Commit commit, boolean isFenced) {
-        R result = apply(function);
+            Function<Transaction, R> function, Commit commit, boolean isFenced) {
+        R result;
+        try {
+            result = apply(function);
+        } catch (Throwable thrown) { // Kotlin's functions also throw checked exceptions
+            if (failure instanceof CoordinationException known
+                    && known.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
+                throw new Update.Conflict(known);
+            }
+            if (!Update.isOutage(failure)) {
+                update.confirm(unchanged);
+            }
+            throw thrown;
+        }
         if (writes.isEmpty() && !isFenced) {
+            update.confirm(unchanged);
             return result;
         }
-        reads.forEach((key, found) -> commit
-                .when(Condition.modRevision(key, Condition.Is.EQUAL, found.getValue().getModRevision())));
+        unchanged.forEach(commit::when);
         writes.forEach((key, value) -> commit.then(
                 value.isPresent() ? Operation.put(key, value.get()) : Operation.delete(KeyRange.key(key))));
-        update.takeTurnToCommit(reads.keySet());
+        update.claim(turnKeys);
         if (!update.call(commit::run).succeeded()) {
             throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
                     ErrorReason.ERROR_REASON_REVISION_MISMATCH,
@@ -88,9 +129,6 @@ public final class Transaction {
         R result;
         try {
             result = function.apply(this);
-        } catch (Exception thrown) { // Kotlin's functions also throw checked exceptions
-            startAgainIfCompacted();
-            throw thrown;
         } finally {
             isOver = true;
         }
@@ -103,7 +141,6 @@ public final class Transaction {
                     "another thread still uses the transaction, so nothing was stored; wait for that thread");
         }
         lock.unlock(); // the calls of other threads are now visible
-        startAgainIfCompacted();
         RuntimeException ignored = failure;
         if (ignored != null) {
             throw ignored;
@@ -111,21 +148,20 @@ public final class Transaction {
         return result;
     }
 
-    private void startAgainIfCompacted() {
-        if (failure instanceof CoordinationException known
-                && known.reason() == ErrorReason.ERROR_REASON_REVISION_COMPACTED) {
-            throw new Update.Conflict(known);
-        }
+    private Optional<Value> call(String key, Supplier<Optional<Value>> action) {
+        return call(() -> {
+            Names.checked("value", key, namespace);
+            return action.get();
+        });
     }
 
-    private Optional<Value> call(String key, Supplier<Optional<Value>> action) {
+    private <T> T call(Supplier<T> action) {
         lock.lock();
         try {
             if (isOver) {
                 throw new IllegalStateException(
                         "the function of this transaction has ended; use the transaction only inside it");
             }
-            Names.checked("value", key, namespace);
             return action.get();
         } catch (RuntimeException failed) {
             if (failure == null) {
@@ -138,14 +174,11 @@ public final class Transaction {
     }
 
     private GetValueResponse read(String key) {
-        // At revision 0 no key exists, and a request for it would return the newest.
-        GetValueResponse found = !reads.isEmpty() && revision == 0
-                ? GetValueResponse.getDefaultInstance()
-                : reader.apply(key, revision);
-        if (reads.isEmpty()) {
-            revision = found.getRevision();
-        }
+        GetValueResponse found = update.get(key, revision);
+        revision = found.getRevision();
         reads.put(key, found);
+        turnKeys.add(key);
+        unchanged.add(Condition.modRevision(key, Condition.Is.EQUAL, found.getValue().getModRevision()));
         return found;
     }
 

@@ -1,8 +1,6 @@
 package dev.synod.client;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Turns {
     /**
-     * A turn ends after this time without a call, so a function that hangs blocks nobody. A slow cluster
-     * ends no turn, because further attempts would only slow it down more.
+     * A turn ends after this time without a call, so a function that hangs blocks nobody. Each turn that ends
+     * for this reason doubles the time for its queues, so that slow functions stop undoing each other. A slow
+     * cluster ends no turn, because further attempts would only slow it down more.
      */
-    private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
+    private static final long TURN_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long TURN_NANOS_MAX = TimeUnit.SECONDS.toNanos(16);
 
     /** A sidecar has 4,096 open reads. A crowd of updates must leave room for others, and not time out. */
     static final int READS_MAX = 256;
@@ -37,6 +37,8 @@ final class Turns {
     final Semaphore reads = new Semaphore(READS_MAX, true);
     /** When such a read was last answered. */
     volatile long readNanos;
+    /** When the cluster has last served an update to its end. */
+    volatile long progressNanos;
     /** The threads that are inside an update. */
     final Set<Thread> updating = ConcurrentHashMap.newKeySet();
 
@@ -48,12 +50,10 @@ final class Turns {
     private static final class Queue {
         final String key;
         final Set<Turn> turns = new LinkedHashSet<>();
-        /** When an update last succeeded for which this queue has waited; at first, when it was created. */
-        long progressNanos;
+        long turnNanos = TURN_NANOS_MIN;
 
-        Queue(String key, long nowNanos) {
+        Queue(String key) {
             this.key = key;
-            progressNanos = nowNanos;
         }
 
         Turn first() {
@@ -64,6 +64,7 @@ final class Turns {
     Turns(Client client) {
         this.client = client;
         readNanos = client.time().nanos();
+        progressNanos = readNanos;
     }
 
     /** Joins the queues of these keys. The caller must end the turn, even if it never begins. */
@@ -71,9 +72,7 @@ final class Turns {
         Turn turn;
         lock.lock();
         try {
-            long now = client.time().nanos();
-            turn = new Turn(keys.stream()
-                    .map(key -> byKey.computeIfAbsent(key, absent -> new Queue(key, now))).toList());
+            turn = new Turn(keys.stream().map(key -> byKey.computeIfAbsent(key, Queue::new)).toList());
             turn.queues.forEach(queue -> queue.turns.add(turn));
             turn.beginIfFirst();
         } finally {
@@ -89,6 +88,7 @@ final class Turns {
 
         private final List<Queue> queues;
         private @Nullable Future<?> limit;
+        private long turnNanos;
         private volatile boolean isOver;
         private volatile boolean isCalling;
         /** When the turn began, or its last call ended. */
@@ -114,10 +114,14 @@ final class Turns {
             lock.lock();
             try {
                 long idleNanos = isCalling ? 0 : client.time().nanos() - activeNanos;
-                if (idleNanos >= TURN_NANOS_MAX) {
-                    end(false);
-                } else if (!isOver) {
-                    limit = client.loop().schedule(this::endIfIdle, TURN_NANOS_MAX - idleNanos);
+                if (isOver) {
+                    return;
+                }
+                if (idleNanos >= turnNanos) {
+                    queues.forEach(queue -> queue.turnNanos = Math.min(2 * turnNanos, TURN_NANOS_MAX));
+                    end();
+                } else {
+                    limit = client.loop().schedule(this::endIfIdle, turnNanos - idleNanos);
                 }
             } finally {
                 lock.unlock();
@@ -126,8 +130,8 @@ final class Turns {
 
         /** Call this between two attempts. An update that always loses to others must not keep its turn. */
         void endIfOld() {
-            if (client.time().nanos() - beganNanos >= TURN_NANOS_MAX) {
-                end(false);
+            if (client.time().nanos() - beganNanos >= TURN_NANOS_MIN) {
+                end();
             }
         }
 
@@ -135,38 +139,10 @@ final class Turns {
             return isOver;
         }
 
-        /**
-         * Returns when an update last succeeded that was ahead of this one, or ahead of one that it waits
-         * for.
-         */
-        long progressNanos() {
+        /** Leaves the queues. */
+        void end() {
             lock.lock();
             try {
-                var seen = new HashSet<>(queues);
-                long latest = queues.get(0).progressNanos;
-                for (var open = new ArrayDeque<>(queues); !open.isEmpty();) {
-                    Queue queue = open.remove();
-                    latest = queue.progressNanos - latest > 0 ? queue.progressNanos : latest;
-                    if (!isOver) {
-                        queue.first().queues.stream().filter(seen::add).forEach(open::add);
-                    }
-                }
-                return latest;
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        /**
-         * Leaves the queues. A success also counts if the turn has ended before, because it took too long.
-         */
-        void end(boolean succeeded) {
-            lock.lock();
-            try {
-                if (succeeded) {
-                    long now = client.time().nanos();
-                    queues.forEach(queue -> queue.progressNanos = now);
-                }
                 if (!isOver) {
                     isOver = true;
                     leave();
@@ -192,11 +168,10 @@ final class Turns {
 
         private void beginIfFirst() {
             if (limit == null && queues.stream().allMatch(queue -> queue.first() == this)) {
-                long progress = progressNanos();
-                queues.forEach(queue -> queue.progressNanos = progress);
+                turnNanos = queues.stream().mapToLong(queue -> queue.turnNanos).max().orElseThrow();
                 beganNanos = client.time().nanos();
                 activeNanos = beganNanos;
-                limit = client.loop().schedule(this::endIfIdle, TURN_NANOS_MAX);
+                limit = client.loop().schedule(this::endIfIdle, turnNanos);
                 begun.complete(null);
             }
         }

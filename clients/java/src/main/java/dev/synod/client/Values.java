@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -227,8 +228,9 @@ public final class Values {
      * it starts again after a pause, so {@code change} may be called several times. It gets an empty value if
      * the key does not exist. At most one result is stored.
      *
-     * <p>Updates of one key in one client take turns. A turn ends if the function takes more than a second.
-     * The wait for a turn counts towards the timeout only while no earlier update succeeds.
+     * <p>Updates of one key in one client take turns. If the function takes more than a second, the next
+     * update begins beside it, and gets twice the time. The wait for a turn counts towards the timeout only
+     * while no update of the client ends.
      *
      * @return the stored value
      * @throws CoordinationException REVISION_MISMATCH if others changed the key first for the whole timeout
@@ -240,12 +242,11 @@ public final class Values {
         Objects.requireNonNull(change, "the function is null");
         checked(key);
         List<Fence> tokens = fences.now();
-        return Update.repeat(client(), coordination.turns(), update -> {
-            GetValueResponse current = readFor(update, key, 0, update.takeTurnToRead(key));
-            Value next = Objects.requireNonNull(change.apply(valueOf(current)),
-                    "the function of the update has returned null; to delete a key, use transact");
+        return Update.repeat(client(), coordination.turns(), Set.of(key), update -> {
+            GetValueResponse current = update.get(key, 0);
+            long revision = current.getValue().getModRevision();
+            Value next = changed(update, change, key, current);
             try {
-                long revision = current.getValue().getModRevision();
                 update.call(() -> Client
                         .awaitBriefly(stored(key, next, 0, OptionalLong.of(revision), tokens), true));
                 return next;
@@ -258,11 +259,23 @@ public final class Values {
         });
     }
 
+    private static Value changed(
+            Update update, Function<Optional<Value>, Value> change, String key, GetValueResponse current) {
+        try {
+            return Objects.requireNonNull(change.apply(valueOf(current)),
+                    "the function of the update has returned null; to delete a key, use transact");
+        } catch (Throwable thrown) { // Kotlin's functions also throw checked exceptions
+            update.confirm(List.of(
+                    Condition.modRevision(key, Condition.Is.EQUAL, current.getValue().getModRevision())));
+            throw thrown;
+        }
+    }
+
     /**
-     * Runs {@code function}, and stores all its writes at one revision if nobody has changed a key that it
-     * has read. Otherwise it starts again as {@link #update} does, so the function may be called several
-     * times, and should have no other effects. It can read 128 keys, and write 128. If it throws, nothing is
-     * stored.
+     * Runs {@code function}, and stores all its writes at one revision if nobody has changed what it has read
+     * or listed. Otherwise it starts again as {@link #update} does, so the function may be called several
+     * times, and should have no other effects. It can read 128 keys or prefixes, and write 128 keys. If it
+     * throws, nothing is stored.
      *
      * @return the result of the function, which may be null
      * @throws CoordinationException as {@link #update} does
@@ -271,10 +284,9 @@ public final class Values {
     public <R extends @Nullable Object> R transact(Function<Transaction, R> function) {
         Objects.requireNonNull(function, "the function is null");
         var fixed = new Fences(fences.namespace(), fences.now(), List.of());
-        return Update.repeat(client(), coordination.turns(),
-                update -> new Transaction(client().namespace(),
-                        (key, revision) -> readFor(update, key, revision, client().callNanos()))
-                        .attempt(function, update, new Commit(coordination, fixed), !fixed.isEmpty()));
+        return Update.repeat(client(), coordination.turns(), Set.of(),
+                update -> new Transaction(client().namespace(), update)
+                        .attempt(function, new Commit(coordination, fixed), !fixed.isEmpty()));
     }
 
     /**
@@ -371,6 +383,26 @@ public final class Values {
         return new Cache(client(), this, prefix, listener).opened();
     }
 
+    /**
+     * As {@link #cache(String)}, but returns at once, also while the cluster is down. The cache is not
+     * current, and has the initial values with the revision 0, until those of the cluster replace them all.
+     * Errors of the cluster are logged. Get the client from {@link Coordination.Builder#connectLazily}.
+     *
+     * @param initial the values by their whole keys
+     */
+    public Cache cacheFrom(String prefix, Map<String, Value> initial) {
+        return cacheFrom(prefix, initial, values -> {});
+    }
+
+    /** As {@link #cacheFrom(String, Map)}, with a listener as in {@link #cache(String, Consumer)}. */
+    public Cache cacheFrom(
+            String prefix, Map<String, Value> initial, Consumer<Map<String, KeyValue>> listener) {
+        Objects.requireNonNull(prefix, "the prefix is null");
+        Objects.requireNonNull(initial, "the initial values are null");
+        Objects.requireNonNull(listener, "the listener is null");
+        return new Cache(client(), this, prefix, listener).openedFrom(initial);
+    }
+
     private Client client() {
         return coordination.client();
     }
@@ -387,23 +419,13 @@ public final class Values {
     }
 
     private CompletableFuture<Optional<KeyValue>> got(String key, ReadLevel level, long revision) {
-        return read(key, level, revision, client().callNanos())
-                .thenApply(answer -> answer.getFound()
-                        ? Optional.of(KeyValue.of(answer.getValue(), client().own()))
-                        : Optional.empty());
-    }
-
-    private GetValueResponse readFor(Update update, String key, long revision, long timeoutNanos) {
-        return update.read(timeoutNanos,
-                leftNanos -> read(key, ReadLevel.linearizable(), revision, leftNanos));
-    }
-
-    private CompletableFuture<GetValueResponse> read(
-            String key, ReadLevel level, long revision, long timeoutNanos) {
         GetValueRequest request = GetValueRequest.newBuilder()
                 .setNamespace(client().namespace()).setKey(checked(key)).setAtRevision(revision)
                 .setRead(level.proto()).build();
-        return Attempts.read(client(), ValueServiceGrpc.getGetValueMethod(), request, timeoutNanos);
+        return Attempts.read(client(), ValueServiceGrpc.getGetValueMethod(), request)
+                .thenApply(answer -> answer.getFound()
+                        ? Optional.of(KeyValue.of(answer.getValue(), client().own()))
+                        : Optional.empty());
     }
 
     static Optional<Value> valueOf(GetValueResponse answer) {

@@ -13,6 +13,8 @@ import dev.synod.coordination.v1.CancelAcquireRequest;
 import dev.synod.coordination.v1.CancelAcquireResponse;
 import dev.synod.coordination.v1.CheckFencingTokenRequest;
 import dev.synod.coordination.v1.CheckFencingTokenResponse;
+import dev.synod.coordination.v1.CheckValuesRequest;
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.ClientSocket;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
@@ -125,6 +127,8 @@ final class ScriptedSidecar implements AutoCloseable {
             new Script<>((request, out) -> answer(out, GetValueResponse.getDefaultInstance()));
     final Script<ListValuesRequest, ListValuesResponse> list =
             new Script<>((request, out) -> answer(out, ListValuesResponse.getDefaultInstance()));
+    final Script<CheckValuesRequest, CheckValuesResponse> compare = new Script<>(
+            (request, out) -> answer(out, CheckValuesResponse.newBuilder().setSucceeded(true).build()));
     final Script<PutValueRequest, PutValueResponse> put =
             new Script<>((request, out) -> answer(out, PutValueResponse.newBuilder().setRevision(7).build()));
     final Script<CommitRequest, CommitResponse> commit =
@@ -476,6 +480,11 @@ final class ScriptedSidecar implements AutoCloseable {
         @Override
         public void listValues(ListValuesRequest request, StreamObserver<ListValuesResponse> out) {
             list.called(request, out);
+        }
+
+        @Override
+        public void checkValues(CheckValuesRequest request, StreamObserver<CheckValuesResponse> out) {
+            compare.called(request, out);
         }
 
         @Override

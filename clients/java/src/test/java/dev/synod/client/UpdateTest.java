@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.CommitResponse;
 import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.GetValueRequest;
@@ -201,20 +202,37 @@ class UpdateTest {
     }
 
     @Test
-    void aSuccessAlsoCountsForThoseThatWaitForItThroughAnotherKey() {
-        Turns turns = coordination.turns();
-        Turns.Turn first = turns.join(Set.of("a"));
-        turns.join(Set.of("a"));
-        turns.join(Set.of("a", "b"));
-        Turns.Turn last = turns.join(Set.of("b"));
-        Turns.Turn unrelated = turns.join(Set.of("c"));
-        long joinedNanos = time.nanos();
-        time.pauseProcess(1);
+    void onlyAnAttemptAfterAConflictAsksAQuorumAndOnlyForItsFirstRead() {
+        sidecar.get.nextAnswer(found(9, 20)).nextAnswer(found(9, 20)).nextAnswer(found(21, 21));
+        sidecar.commit.nextAnswer(CommitResponse.getDefaultInstance());
 
-        first.end(true);
+        values.transact(tx -> {
+            tx.put("c", tx.get("a").orElseThrow());
+            return tx.get("b");
+        });
 
-        assertThat(last.progressNanos() - joinedNanos).isPositive();
-        assertThat(unrelated.progressNanos() - joinedNanos).isNotPositive();
+        assertThat(sidecar.get.requests()).map(GetValueRequest::getRead).containsExactly(
+                ReadLevel.atLeast(0).proto(), ReadLevel.atLeast(20).proto(), ReadLevel.linearizable().proto(),
+                ReadLevel.atLeast(21).proto());
+        assertThat(sidecar.compare.requests()).isEmpty();
+    }
+
+    @Test
+    void aFunctionThatFailsForAnOutdatedValueRunsAgainWithTheCurrentOne() {
+        sidecar.get.nextAnswer(GetValueResponse.getDefaultInstance()).nextAnswer(found(9, 20));
+        sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
+
+        assertThat(values.update("k", Optional::orElseThrow)).isEqualTo(Value.of("v"));
+    }
+
+    @Test
+    void aSidecarThatCannotCheckReadsCostsASecondAttemptThatAsksAQuorum() {
+        sidecar.compare.nextFailure(Status.UNIMPLEMENTED.asRuntimeException());
+
+        values.transact(tx -> tx.get("a"));
+
+        assertThat(sidecar.get.requests()).map(GetValueRequest::getRead)
+                .containsExactly(ReadLevel.atLeast(0).proto(), ReadLevel.linearizable().proto());
     }
 
     private static GetValueResponse found(long modRevision, long revision) {

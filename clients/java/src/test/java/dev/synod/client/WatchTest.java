@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.ElectionEvent;
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Leader;
 import dev.synod.coordination.v1.ListValuesResponse;
@@ -299,6 +300,23 @@ class WatchTest {
         stream();
 
         assertThat(sidecar.watch.requests().get(1).getStartRevision()).isEqualTo(4);
+    }
+
+    @Test
+    void aCacheWaitsForARevisionWithoutABookmarkIfNoKeyHasChanged() {
+        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(40).build());
+        sidecar.compare
+                .nextAnswer(CheckValuesResponse.newBuilder().setSucceeded(true).setRevision(50).build());
+        Cache cache = coordination.values().cache("a/");
+
+        cache.waitFor(40);
+        cache.waitFor(new FencingToken(45));
+        cache.waitFor(50);
+
+        assertThat(sidecar.compare.requests()).singleElement().satisfies(sent -> {
+            assertThat(sent.getCompares(0).getPrefixUnchangedSince()).isEqualTo(40);
+            assertThat(sent.getRead().getAtLeastRevision()).isEqualTo(45);
+        });
     }
 
     @Test
