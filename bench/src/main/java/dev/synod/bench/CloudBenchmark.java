@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Runs {@link CloudLoad} on all systems in turn, with the disks and the network of a cloud. */
 final class CloudBenchmark {
@@ -23,7 +24,7 @@ final class CloudBenchmark {
 
     private static final Duration ROUND_TRIP = Duration.ofMillis(2);
     private static final String CHART = "performance.svg";
-    /** The higher rate gives enough values in this part of the time. */
+    /** The higher rate gives enough values in this part of the time, and so do changes under a lock. */
     private static final int SHORTER = 3;
     /**
      * The longest turn at the lower rate. At the higher rate, the spare processor time decides the result. It
@@ -103,7 +104,7 @@ final class CloudBenchmark {
     private void measure(CloudReport report) throws Exception {
         int turns = Math.ceilDiv(options.longSeconds(), TURN_SECONDS_MAX);
         Duration time = Duration.ofSeconds(options.longSeconds()).dividedBy(turns);
-        double roundSeconds = options.longSeconds() * (1 + 1.0 / SHORTER);
+        double roundSeconds = options.longSeconds() * (1 + 1.0 / SHORTER) * (1 + 1.0 / SHORTER);
         var progress = new Progress(terminal,
                 columns.size() * (options.warmUpSeconds() + options.rounds() * roundSeconds));
         var turned = new ArrayList<>(columns.entrySet());
@@ -133,9 +134,11 @@ final class CloudBenchmark {
         System.gc(); // a collection during the load would also stop the link
         Duration busy = Kernel.busy();
         long began = System.nanoTime();
-        new CloudLoad(Objects.requireNonNull(columns.get(column)),
-                (of, millis) -> report.add(column, rate, of, millis)).run(rate, time, seed);
+        Supplier<CloudLoad> load = () -> new CloudLoad(Objects.requireNonNull(columns.get(column)),
+                (of, millis) -> report.add(column, rate, of, millis));
+        load.get().run(rate, time, seed);
         double available = (double) (System.nanoTime() - began) * Runtime.getRuntime().availableProcessors();
         report.addBusy(column, rate, Kernel.busy().minus(busy).toNanos() / available);
+        load.get().runChanges(rate, time.dividedBy(SHORTER), seed);
     }
 }

@@ -18,6 +18,7 @@ import java.util.function.BiConsumer;
 /**
  * The load of {@code bench/run --cloud}. Of four operations, one writes, one reads, one takes a free lock,
  * and one waits for that lock in another zone. Each holder works for a moment, and then releases the lock.
+ * A second load consists of changes under a lock.
  */
 final class CloudLoad {
     private static final int VALUES = 100;
@@ -28,6 +29,7 @@ final class CloudLoad {
     /** A write, a read, and a lock with its waiter. */
     private static final int KINDS = 3;
     private static final double OPERATIONS_PER_ARRIVAL = 4.0 / KINDS;
+    private static final int CALLS_PER_CHANGE = 4;
     private static final int WARM_UP_THREADS = 24;
 
     /** A measured time, and what it needs at least in the zone of a follower, where most clients are. */
@@ -36,7 +38,8 @@ final class CloudLoad {
         LOCK("a free lock", 1, 2),
         RELEASE("a release", 1, 2),
         HANDOVER("from a release to the next holder", 1, 2),
-        READ("a linearizable read", 0, 1);
+        READ("a linearizable read", 0, 1),
+        CHANGE("lock, read, write and release", 3, 6);
 
         final String title;
         final int syncs;
@@ -47,6 +50,10 @@ final class CloudLoad {
             this.syncs = syncs;
             this.roundTrips = roundTrips;
         }
+    }
+
+    private interface Arrival {
+        void run(int number) throws Exception;
     }
 
     private final List<Client> clients;
@@ -70,7 +77,8 @@ final class CloudLoad {
     static void prepare(Client client) {
         client.create("locks", LoadRun.VALUE).join();
         for (int i = 0; i < VALUES; i++) {
-            client.createAll(List.of("value-" + i, "locks/lock-" + i), LoadRun.VALUE).join();
+            client.createAll(List.of("value-" + i, "locks/lock-" + i, Client.PROTECTED + "lock-" + i),
+                    LoadRun.VALUE).join();
         }
     }
 
@@ -81,6 +89,9 @@ final class CloudLoad {
             Parallel.run(WARM_UP_THREADS, WARM_UP_THREADS, first -> {
                 for (int i = first; System.nanoTime() < end; i++) {
                     arrive(i);
+                    if (i % CALLS_PER_CHANGE == 0) {
+                        change(i);
+                    }
                 }
             });
         }
@@ -88,16 +99,25 @@ final class CloudLoad {
 
     /** Starts operations at random times, however many are under way. The same seed gives the same times. */
     void run(int rate, Duration time, long seed) throws Exception {
+        run(rate / OPERATIONS_PER_ARRIVAL, time, seed, this::arrive);
+    }
+
+    /** The same for changes under a lock, each of which counts as four operations. */
+    void runChanges(int rate, Duration time, long seed) throws Exception {
+        run((double) rate / CALLS_PER_CHANGE, time, seed, this::change);
+    }
+
+    private void run(double arrivalsPerSecond, Duration time, long seed, Arrival arrival) throws Exception {
         var random = new SplittableRandom(seed);
         List<Future<?>> started = new ArrayList<>();
         long began = System.nanoTime();
         try (threads) {
             for (long due = began; due - began < time.toNanos();
-                    due += (long) (random.nextExponential() * OPERATIONS_PER_ARRIVAL * 1e9 / rate)) {
+                    due += (long) (random.nextExponential() * 1e9 / arrivalsPerSecond)) {
                 Thread.sleep(Duration.ofNanos(due - System.nanoTime()));
                 int number = started.size();
                 started.add(threads.submit(() -> {
-                    arrive(number);
+                    arrival.run(number);
                     return true;
                 }));
             }
@@ -125,9 +145,20 @@ final class CloudLoad {
         }
     }
 
+    private void change(int number) throws Exception {
+        String name = freeLock();
+        long began = System.nanoTime();
+        clients.get(number % clients.size()).changeUnderLock(name, LoadRun.VALUE);
+        count(Time.CHANGE, began);
+        freeLocks.push(name);
+    }
+
+    private String freeLock() {
+        return Objects.requireNonNullElseGet(freeLocks.poll(), () -> "lock-" + locks.incrementAndGet());
+    }
+
     private void passLock(Client first, Client second) throws Exception {
-        String name =
-                Objects.requireNonNullElseGet(freeLocks.poll(), () -> "lock-" + locks.incrementAndGet());
+        String name = freeLock();
         long began = System.nanoTime();
         Client.Held held = first.lock(name);
         count(Time.LOCK, began);

@@ -3,6 +3,7 @@ package dev.synod.bench;
 import dev.synod.bench.CloudLoad.Time;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,11 +92,11 @@ final class CloudReport {
         return cells;
     }
 
-    /** The medians at the lower rate, as SVG. */
+    /** The medians of single operations at the lower rate, as SVG. */
     String chart() {
         int rate = RATES.getFirst();
         List<Chart.Bar> bars = new ArrayList<>();
-        for (Time time : Time.values()) {
+        for (Time time : EnumSet.complementOf(EnumSet.of(Time.CHANGE))) {
             columns.stream().filter(column -> column.equals(Report.SYNOD) || PEERS.contains(column)).forEach(
                     column -> bars.add(
                             new Chart.Bar(time.title, column, millis(column, rate, time, Quantity.P50))));

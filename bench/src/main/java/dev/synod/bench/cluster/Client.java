@@ -5,6 +5,9 @@ import java.util.concurrent.CompletableFuture;
 
 /** The connection of an application to one member. Thread-safe. */
 public interface Client extends AutoCloseable {
+    /** The key that a lock protects is this prefix and the name of the lock. */
+    String PROTECTED = "protected-";
+
     /** The states of a session, from good to bad. */
     enum SessionHealth {
         STEADY,
@@ -31,6 +34,14 @@ public interface Client extends AutoCloseable {
 
     /** Waits for a lock. Parallel calls must have different locks, and the same thread must release it. */
     Held lock(String name) throws Exception;
+
+    /** Takes a lock, reads a value that it protects, overwrites that, and releases the lock. */
+    default void changeUnderLock(String lock, byte[] value) throws Exception {
+        Held held = lock(lock);
+        read(PROTECTED + lock).join();
+        write(PROTECTED + lock, value).join();
+        held.release();
+    }
 
     /** Waits for a lock and holds it until the client is closed. A loss counts for {@link #worstHealth}. */
     default void hold(String name) throws Exception {

@@ -1,5 +1,6 @@
 package dev.synod.bench.cluster;
 
+import dev.synod.client.Cache;
 import dev.synod.client.Candidacy;
 import dev.synod.client.Coordination;
 import dev.synod.client.KeyRange;
@@ -31,6 +32,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Synod from a folder distribution, with its published options and AOT cache. */
 public final class SynodCluster implements Cluster {
@@ -340,6 +342,7 @@ public final class SynodCluster implements Cluster {
         private final Coordination coordination;
         private final AtomicBoolean listens = new AtomicBoolean();
         private volatile SessionHealth worst = SessionHealth.STEADY;
+        private @Nullable Cache protectedValues;
 
         Application(Coordination coordination) {
             this.coordination = coordination;
@@ -373,6 +376,25 @@ public final class SynodCluster implements Cluster {
             LockHandle held = coordination.lock(lock).acquire(PATIENCE);
             held.ensureHeld();
             return held::close;
+        }
+
+        @Override
+        public void changeUnderLock(String lock, byte[] value) throws InterruptedException {
+            Cache cache = protectedValues();
+            try (LockHandle held = coordination.lock(lock).acquire(PATIENCE)) {
+                cache.waitFor(held.fencingToken());
+                if (cache.get(PROTECTED + lock).isEmpty()) {
+                    throw new IllegalStateException("the cache lacks the value of " + lock);
+                }
+                coordination.values().whileHeld(held).put(PROTECTED + lock, Value.of(value));
+            }
+        }
+
+        private synchronized Cache protectedValues() {
+            if (protectedValues == null) {
+                protectedValues = coordination.values().cache(PROTECTED);
+            }
+            return protectedValues;
         }
 
         @Override
