@@ -19,8 +19,8 @@ REFERENCES = {
     "clients/node/src": "reference/node/index.html",
     "clients/go": "reference/go.md",
 }
+REPOSITORY_LINK = re.compile(r"\[(?P<label>[^\]]+)\]\((?P<target>[./]+)\)")
 BUILT = {"target", "node_modules", "__pycache__"}
-UNSEARCHED = "---\nsearch: {exclude: true}\n---\n"
 
 Navigation = list["str | dict[str, str | Navigation]"]
 
@@ -92,20 +92,25 @@ class Site:
         place = self.place_of(source)
         folder = place.partition("/")[0]
         if "#" in target or place in self.listed or (folder in TABS and folder != index.parent.name):
-            place = place.replace("README.md", "index.md").replace(".md", ".html") + anchor_of(target)
+            place = html_of(place) + anchor_of(target)
         else:
             self.listed.add(place)
         return capitalize(label), place
 
     def page(self, source: Path) -> str:
         place, text = self.place_of(source), source.read_text()
+        text = REPOSITORY_LINK.sub(lambda link: self.mention(source, link), text)
         words = self.keywords.get(place)
-        topics = f"###### Topics: {words} {{#site-topics}}" if words else ""  # the search ranks headings first
+        topics = f"###### Topics: {words} {{#site-topics}}" if words else ""
         page = convert(text, lambda link: self.relink(source, link), topics)
         if "```mermaid" in text:  # otherwise the theme loads it from another host
             page += f'\n<script src="{self.path_from(source, "assets/mermaid/mermaid.tiny.js")}"></script>\n'
-        # The changelog has every term, in sentences about the past.
-        return page if place in self.listed and source.name != "CHANGELOG.md" else UNSEARCHED + page
+        return f"---\nhide: [toc]\n---\n{page}" if place == "README.md" else page  # the first page fits on one screen
+
+    def mention(self, page: Path, link: re.Match[str]) -> str:
+        """Marks a link to the top of the repository. finish.js gives it an address, if the build has one."""
+        is_top = (page.parent / link["target"]).resolve() == self.tree
+        return f'<span class="site-repository">{link["label"]}</span>' if is_top else link[0]
 
     def listing(self, source: Path) -> str:
         """Returns a page that shows a file of the repository, or the names in a folder."""
@@ -120,7 +125,7 @@ class Site:
                 body = "\n".join(f"- [`{each}`]({self.relink(source / 'README.md', each)})" for each in names)
             else:
                 body = "\n".join(f"- `{each}`" for each in names)
-        return f"{UNSEARCHED}# {source.name}\n\n`{name}` in the repository:\n\n{body}\n"
+        return f"# {source.name}\n\n`{name}` in the repository:\n\n{body}\n"
 
     def write(self) -> None:
         for source in self.sources:
@@ -141,6 +146,10 @@ class Site:
                 self.errors.append(f"site/keywords.toml names {place}, which is not a page of docs")
 
 
+def html_of(place: str) -> str:
+    return place.replace("README.md", "index.md").replace(".md", ".html")
+
+
 def anchor_of(target: str) -> str:
     return "".join(target.partition("#")[1:])
 
@@ -157,6 +166,9 @@ def main(tree: Path, work: Path) -> None:
     site.check()
     if site.errors:
         sys.exit("\n".join(dict.fromkeys(site.errors)))
+    # The changelog has every term, in sentences about the past.
+    searched = sorted(html_of(place) for place in site.listed if place != "repository/CHANGELOG.md")
+    (work / "searched.json").write_text(json.dumps(searched))
     settings = (tree / "site/zensical.yml").read_text()
     (work / "zensical.yml").write_text(f"{settings}\nnav: {json.dumps(navigation)}\n")
 

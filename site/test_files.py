@@ -79,6 +79,10 @@ class FilesTest(unittest.TestCase):
         ]
         self.assertEqual(wrong, [])
 
+    def test_no_link_leaves_this_copy_for_the_published_site(self):
+        wrong = [page.name for page in HTML.rglob("*.html") if re.search(f'<a [^>]*href="{ADDRESS}', page.read_text())]
+        self.assertEqual(wrong, [])
+
     def test_each_page_has_the_words_and_anchors_that_github_shows(self):
         added = r'<label for="__tabbed.*?</label>|<a class="headerlink".*?</a>|<h6 id="site-topics">.*?</h6>'
         for source, page in manual():

@@ -6,9 +6,8 @@ copyright: Synod 0.11.0-SNAPSHOT, under the Apache License 2.0
 docs_dir: pages
 site_dir: html
 extra_css: [assets/site.css]
-extra:
-  # Lets the search run in a folder that is opened as files. Without this copy, Zensical loads it from another host.
-  polyfills: [assets/iframe-worker/index.js]
+extra_javascript: [assets/search.js, assets/diagrams.js]
+use_directory_urls: false # so that the pages also work as files
 
 theme:
   font: false # the fonts of the reader's system
@@ -34,8 +33,7 @@ theme:
       toggle: {icon: lucide/moon, name: Switch to the mode of the system}
 
 plugins:
-  - offline
-  - search
+  - search: {enabled: false} # the site has its own, in the folder search
   - mkdocstrings:
       handlers:
         python:
@@ -59,8 +57,9 @@ markdown_extensions:
   - md_in_html
   - sane_lists
   - tables
-  - toc: {permalink: true, toc_depth: 3}
+  - toc: {permalink: true, toc_depth: 4}
   - pymdownx.highlight: {pygments_lang_class: true}
   - pymdownx.superfences:
+      preserve_tabs: true
       custom_fences: [{name: mermaid, class: mermaid, format: !!python/name:pymdownx.superfences.fence_code_format }]
   - pymdownx.tabbed: {alternate_style: true}

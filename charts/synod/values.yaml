@@ -122,7 +122,7 @@ prometheusRule:
   enabled: false
   # -- Labels of the PrometheusRule, with which Prometheus selects it.
   labels: {}
-  # -- Address at which your team reads the folder docs of Synod, for the links of alerts. If empty, a link is the path of the page.
+  # -- Address of your copy of Synod's site, or of its folder docs, for the links of alerts. If empty, a link is the path of the page.
   docsUrl: ""
   # -- The alert SynodLockHeldTooLong fires when a client has held a lock for more than this many seconds.
   lockAgeSecondsMax: 3600
