@@ -23,7 +23,9 @@ class Timing:
     def __init__(self, cluster: Cluster, driver: Driver):
         self.millis: dict[tuple[str, int], tuple[float, float]] = {}
         self._driver = driver
-        self._client = driver.send("connect", cluster.agent.grpc, cluster.agent.http, NAMESPACE, 60_000, cluster.token_file)
+        self._client = driver.send(
+            "connect", cluster.agent.grpc, cluster.agent.http, NAMESPACE, 60_000, cluster.token_file
+        )
 
     async def run(self) -> None:
         await self._client.wait("done")
@@ -90,7 +92,9 @@ async def measure(cluster: Cluster, drivers: list[Driver]) -> dict[str, Timing]:
     """Prints a table, and returns the timing of each language."""
     for keys in KEY_COUNTS:
         for first in range(0, keys, KEYS_IN_A_COMMIT):
-            puts = [{"put": {"key": f"{keys}/{first + i}", "value": "MDEyMzQ1Njc4OQ=="}} for i in range(KEYS_IN_A_COMMIT)]
+            puts = [
+                {"put": {"key": f"{keys}/{first + i}", "value": "MDEyMzQ1Njc4OQ=="}} for i in range(KEYS_IN_A_COMMIT)
+            ]
             await cluster.call("ValueService/Commit", namespace=NAMESPACE, success=puts)
     timings = {}
     for driver in drivers:

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.synod.coordination.v1.ElectionEvent;
 import dev.synod.coordination.v1.CheckValuesResponse;
+import dev.synod.coordination.v1.ElectionEvent;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.Leader;
 import dev.synod.coordination.v1.ListValuesResponse;
