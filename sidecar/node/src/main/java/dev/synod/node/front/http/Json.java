@@ -4,6 +4,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import dev.synod.bytes.Bytes;
+import dev.synod.coordination.v1.KeyValue;
+import dev.synod.coordination.v1.ListValuesResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -15,8 +17,43 @@ final class Json {
 
     private final StringBuilder text = new StringBuilder("{");
 
-    /** A message in the JSON mapping of protobuf, on one line. */
+    /**
+     * A message in the JSON mapping of protobuf, on one line. Lists and caches have thousands of values, and
+     * the printer of protobuf, which uses reflection, would need most of the time of such a call.
+     */
     static String of(Message message) {
+        return switch (message) {
+            case KeyValue value -> new Json().putFields(value).toString();
+            case ListValuesResponse page -> new Json().putFields(page).toString();
+            default -> byReflection(message);
+        };
+    }
+
+    private Json putFields(KeyValue value) {
+        return put("key", value.getKey())
+                .putBase64("value", value.getValue().toByteArray())
+                .putQuoted("createRevision", value.getCreateRevision())
+                .putQuoted("modRevision", value.getModRevision())
+                .putQuoted("version", value.getVersion())
+                .putQuoted("boundSessionId", value.getBoundSessionId());
+    }
+
+    private Json putFields(ListValuesResponse page) {
+        raw("values", "[");
+        for (int i = 0; i < page.getValuesCount(); i++) {
+            text.append(i == 0 ? "" : ",").append(new Json().putFields(page.getValues(i)).text).append('}');
+        }
+        text.append(']');
+        return put("nextPageToken", page.getNextPageToken()).put("count", page.getCount())
+                .putQuoted("revision", page.getRevision());
+    }
+
+    /** The mapping of protobuf has numbers of 64 bits as strings. */
+    private Json putQuoted(String key, long value) {
+        return put(key, Long.toString(value));
+    }
+
+    static String byReflection(Message message) {
         try {
             return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().omittingInsignificantWhitespace()
                     .print(message);
@@ -48,7 +85,9 @@ final class Json {
 
     /** Adds bytes in Base64. A large value is copied as rarely as possible. */
     Json putBase64(String key, byte[] value) {
-        text.ensureCapacity(text.length() + value.length / 3 * 4 + SPACE_AROUND);
+        if (value.length > SPACE_AROUND) {
+            text.ensureCapacity(text.length() + value.length / 3 * 4 + SPACE_AROUND);
+        }
         key(key);
         text.append('"')
                 .append(new String(Base64.getEncoder().encode(value), StandardCharsets.ISO_8859_1))

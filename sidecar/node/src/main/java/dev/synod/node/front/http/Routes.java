@@ -25,6 +25,7 @@ import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.KeyValue;
 import dev.synod.coordination.v1.Leader;
+import dev.synod.coordination.v1.ListValuesResponse;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.PutValueResponse;
@@ -383,7 +384,9 @@ final class Routes {
 
     private static Bytes json(Descriptors.Descriptor type, byte[] bytes) {
         try {
-            return json(DynamicMessage.parseFrom(type, bytes));
+            return json(type.equals(ListValuesResponse.getDescriptor())
+                    ? ListValuesResponse.parseFrom(bytes) // Json prints this class faster
+                    : DynamicMessage.parseFrom(type, bytes));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("the answer of a service has an invalid format", e);
         }
