@@ -34,6 +34,11 @@ final class Distance {
         return tripsNanos.getFirst();
     }
 
+    /** Whether no member can be clearly nearer. */
+    boolean isNearest() {
+        return shortestNanos() <= TOLERANCE_NANOS_MIN;
+    }
+
     /** Whether a quarter of its trips are clearly shorter than all of the other. */
     boolean isNearerThan(Distance other) {
         return tripsNanos.get(TRIPS / 4) + toleranceNanos() < other.shortestNanos();

@@ -154,7 +154,7 @@ final class Link {
     /** A request could not be sent. Its retries would be used up before the next beat. */
     void notSent() {
         if (lastProbe <= lastAnswered) {
-            long _ = probe();
+            probe();
         }
     }
 
@@ -165,12 +165,10 @@ final class Link {
         agent.links().changed(this);
     }
 
-    /** Sends a probe, and returns its number. */
-    long probe() {
+    private void probe() {
         lastProbe = agent.nextNumber();
         lastSent = lastProbe;
         agent.emit(new LinkEffect.Probe(number, lastProbe));
-        return lastProbe;
     }
 
     private void beat() {
@@ -185,7 +183,7 @@ final class Link {
         // A silent member can still answer the earlier probes.
         if (needsProbe && !isBroken && silentBeats <= LinkTimes.SILENT_BEATS) {
             isAsked = true;
-            long _ = probe();
+            probe();
         }
         isHeard = false;
         beatLater();

@@ -13,6 +13,9 @@ public sealed interface LinkEffect extends AgentEffect.OfLinks {
     /** Makes a new call that the member answers without its disk and its peers. */
     record Probe(long link, long probe) implements LinkEffect {}
 
+    /** Asks for an answer that only measures a round trip. It needs no new call. */
+    record Echo(long link, long echo) implements LinkEffect {}
+
     /** New requests use this link from now on; 0 if the agent is not connected. */
     record Use(long link) implements LinkEffect {}
 

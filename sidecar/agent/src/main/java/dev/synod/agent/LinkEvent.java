@@ -19,7 +19,10 @@ public sealed interface LinkEvent extends AgentEvent.OfLinks {
     /** The member has answered a probe. A refusal is an answer too. */
     record ProbeAnswered(long link, long probe) implements LinkEvent {}
 
-    /** A probe could not be delivered. */
+    /** @param isEven whether the member knows that no other voter has clearly fewer agents */
+    record Echoed(long link, long echo, boolean isEven) implements LinkEvent {}
+
+    /** A probe or an echo could not be delivered. */
     record ProbeFailed(long link, Opaque status) implements LinkEvent {}
 
     /** The member has refused the reports, because it is at its limit of agents. */

@@ -46,11 +46,11 @@ public record LinkTimes(long beatNanos) {
     }
 
     /**
-     * 1 ms for each agent of the previous member: by so much longer, members may take to answer after a
+     * 2 ms for each agent of the previous member: by so much longer, members may take to answer after a
      * failure. Agents that tried others meanwhile would only add to their work.
      */
     long crowdNanos(int agents) {
-        return Math.clamp(agents, 0, CROWD_MAX) * beatNanos / 1_000;
+        return Math.clamp(agents, 0, CROWD_MAX) * beatNanos / 500;
     }
 
     /** 50 ms: before the first round. It doubles with each one. */

@@ -95,10 +95,8 @@ final class Links {
             case LinkEvent.Listed e -> ifOpen(e.link(), link -> link.listed(e.roster()));
             case LinkEvent.Refused e when isNew() -> ifOpen(e.link(), link -> refused(link, e.status()));
             case LinkEvent.Refused e -> ifOpen(e.link(), link -> link.failed(e.status(), true));
-            case LinkEvent.ProbeAnswered e -> ifOpen(e.link(), link -> {
-                link.answered(e.probe());
-                survey.answered(e.probe());
-            });
+            case LinkEvent.ProbeAnswered e -> ifOpen(e.link(), link -> link.answered(e.probe()));
+            case LinkEvent.Echoed e -> survey.echoed(e);
             case LinkEvent.ProbeFailed e -> ifOpen(e.link(), link -> link.failed(e.status(), false));
             case LinkEvent.Broke e -> ifOpen(e.link(), link -> link.failed(e.status(), true));
         }
@@ -218,7 +216,7 @@ final class Links {
         tried.addAll(book.all()); // they wait for the round
         reportUnusable(link);
         restEndsNanos = agent.afterAbout(link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos());
-        nextRound.set(restEndsNanos + (link.hasFailed() ? 0 : crowdNanos() / 2));
+        nextRound.set(restEndsNanos + (link.hasFailed() ? 0 : crowdNanos() / 4));
         agent.linkChanged();
     }
 
@@ -256,7 +254,7 @@ final class Links {
             Link earlier = candidateAt(target.address());
             if (earlier == null) {
                 trying = open(target);
-                turn.set(agent.now().nanos() + times.connectTurnNanos());
+                turn.set(agent.now().nanos() + times.connectTurnNanos() + crowdNanos() / 2);
                 return;
             }
             reportUnusable(earlier);

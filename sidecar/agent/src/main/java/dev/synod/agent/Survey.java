@@ -1,5 +1,6 @@
 package dev.synod.agent;
 
+import dev.synod.member.AgentRoom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A survey runs soon after the start, when the cluster has become healthy again, and otherwise once an
  *   hour. One without a clear result is repeated, with a delay that doubles.
- *   <li>It opens a new link to each voter, also to its own member, so that all are measured alike. It probes
- *   them in turn. Every member that answers must be ready, and must report a healthy cluster.
+ *   <li>It first measures the link in use. If no member can be nearer, and none has clearly fewer agents, it
+ *   ends there. That spares the members thousands of handshakes.
+ *   <li>Otherwise it opens a new link to each voter, also to its own member, so that all are measured alike.
+ *   It measures them in turn. Every member that answers must be ready, and must report a healthy cluster.
  *   <li>A move fails no call. New calls pause until the earlier ones have ended. Only those may remain
  *   whose clients resume them. Otherwise the agent stays, and tries again.
  * </ol>
@@ -24,15 +27,15 @@ final class Survey {
     private static final int CHOICES_MAX = 16;
     /** After this many attempts to move, the measurements are too old, and the survey is repeated. */
     private static final int ATTEMPTS_MAX = 10;
-    /** No agent moves because another member has up to a twentieth fewer agents than its own. */
-    private static final int UNEVEN_DIVISOR = 20;
 
     private enum Stage {
         /** The survey has no links, and waits for its next start. */
         IDLE,
+        /** One echo is under way, on the link in use. */
+        CHECKING,
         /** It waits for the first report on each new link. */
         OPENING,
-        /** One probe is under way, on the first link of the list. */
+        /** One echo is under way, on the first link of the list. */
         MEASURING,
         /** A better member is known, and the agent waits for a moment to move. */
         CHOSEN,
@@ -51,8 +54,9 @@ final class Survey {
     private Stage stage = Stage.IDLE;
     private boolean isNewAgent = true;
     private long delayNanos;
-    private long probe;
-    private long probedNanos;
+    private @Nullable Distance inUse;
+    private long echo;
+    private long echoSentNanos;
     private long ownTripNanos;
     private int attempts;
 
@@ -117,9 +121,11 @@ final class Survey {
             case IDLE -> {
                 require(distances.isEmpty(), "the previous survey still has links");
                 isNewAgent = false;
-                agent.shuffled(choices).forEach(target -> distances.add(new Distance(links.open(target))));
-                enter(Stage.OPENING, times.answerTurnNanos());
+                inUse = new Distance(own());
+                enter(Stage.CHECKING, times.beatNanos());
+                sendEcho(inUse);
             }
+            case CHECKING -> open();
             case OPENING -> measure();
             case MEASURING -> repeatLater();
             case CHOSEN -> attempt();
@@ -131,6 +137,21 @@ final class Survey {
     }
 
     // ---- measuring ----------------------------------------------------------------------------------------
+
+    private void check(Distance here, boolean isEven) {
+        if (isEven && here.isNearest()) {
+            endAndWait(times.surveyNanosMax());
+        } else if (isEven && !here.isMeasured()) {
+            sendEcho(here);
+        } else {
+            open();
+        }
+    }
+
+    private void open() {
+        agent.shuffled(choices).forEach(target -> distances.add(new Distance(links.open(target))));
+        enter(Stage.OPENING, times.answerTurnNanos());
+    }
 
     /** One of the links of this survey has changed. */
     void linkChanged() {
@@ -162,23 +183,34 @@ final class Survey {
             return;
         }
         enter(Stage.MEASURING, times.openNanos());
-        probeNext();
+        sendEcho(distances.getFirst());
         linkChanged();
     }
 
-    private void probeNext() {
-        probedNanos = agent.now().nanos();
-        probe = distances.getFirst().link.probe();
+    private void sendEcho(Distance over) {
+        echoSentNanos = agent.now().nanos();
+        echo = agent.nextNumber();
+        agent.emit(new LinkEffect.Echo(over.link.number, echo));
     }
 
-    void answered(long answeredProbe) {
-        if (stage != Stage.MEASURING || answeredProbe != probe) {
+    void echoed(LinkEvent.Echoed answer) {
+        if (answer.echo() != echo) {
             return;
         }
-        distances.getFirst().add(agent.now().nanos() - probedNanos);
+        long tripNanos = agent.now().nanos() - echoSentNanos;
+        if (stage == Stage.CHECKING && inUse != null) {
+            inUse.add(tripNanos);
+            check(inUse, answer.isEven());
+        } else if (stage == Stage.MEASURING) {
+            distances.getFirst().add(tripNanos);
+            measureNext();
+        }
+    }
+
+    private void measureNext() {
         Collections.rotate(distances, -1);
         if (!distances.getFirst().isMeasured()) {
-            probeNext();
+            sendEcho(distances.getFirst());
             return;
         }
         for (Distance distance : distances) {
@@ -261,9 +293,8 @@ final class Survey {
         return !other.link.roster().crowded() || isEmptier(other, here);
     }
 
-    /** A small difference does not count, because agents would move back and forth to even it out. */
     private static boolean isEmptier(Distance other, Distance here) {
-        return agents(here) - agents(other) > 1 + agents(here) / UNEVEN_DIVISOR;
+        return AgentRoom.isClearlyFewer(agents(other), agents(here));
     }
 
     private static int agents(Distance distance) {

@@ -68,7 +68,7 @@ final class CrowdTest {
         agent.pass(SECOND / 10);
         assertThat(opened(agent)).isEqualTo(2);
 
-        agent.pass(3 * SECOND);
+        agent.pass(5 * SECOND);
         assertThat(opened(agent)).isEqualTo(2);
 
         agent.pass(SECOND);

@@ -1,5 +1,6 @@
 package dev.synod.agent;
 
+import dev.synod.member.AgentRoom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,11 +89,19 @@ final class ScriptedNetwork {
     private void report(long link, Member member) {
         List<Target> voters = members.stream().filter(voter -> voter.cluster.equals(member.cluster))
                 .map(voter -> new Target(voter.name, voter.address)).toList();
-        int agents = member.otherAgents + (int) links.values().stream().filter(member::equals).count();
+        int agents = agents(member);
         var roster = new Roster(member.cluster, member.name, member.address,
                 member.reportsVoters ? voters : List.of(), healthy, agents, member.crowded, member.full);
         agent.accept(0L, new LinkEvent.Listed(link, roster));
         agent.accept(0L, new LinkEvent.Reported(link, member.ready));
+    }
+
+    private int agents(Member member) {
+        return member.otherAgents + (int) links.values().stream().filter(member::equals).count();
+    }
+
+    private boolean isEven(Member member) {
+        return members.stream().noneMatch(other -> AgentRoom.isClearlyFewer(agents(other), agents(member)));
     }
 
     void carryOut(AgentEffect effect) {
@@ -104,6 +113,8 @@ final class ScriptedNetwork {
             case LinkEffect.Probe e when at(e.link()).answersProbes ->
                     agent.accept(at(e.link()).tripNanos,
                             new LinkEvent.ProbeAnswered(e.link(), e.probe()));
+            case LinkEffect.Echo e when at(e.link()).answersProbes -> agent.accept(at(e.link()).tripNanos,
+                    new LinkEvent.Echoed(e.link(), e.echo(), isEven(at(e.link()))));
             case LinkEffect.Use e -> used = e.link();
             case LinkEffect.Retire e -> links.remove(e.link());
             case LinkEffect.Close e -> links.remove(e.link());

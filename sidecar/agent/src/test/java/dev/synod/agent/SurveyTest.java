@@ -45,6 +45,19 @@ final class SurveyTest {
     }
 
     @Test
+    void anAgentAtANearMemberOpensNoLinkUntilAnotherOneHasFewerAgents() {
+        network.members.forEach(member -> member.otherAgents = 100);
+        network.members.forEach(member -> member.tripNanos = MILLISECOND / 5);
+
+        agent.pass(10 * HOUR);
+        assertThat(agent.all(LinkEffect.Open.class)).hasSize(1);
+
+        second.otherAgents = 50;
+        agent.pass(2 * HOUR);
+        assertThat(network.own()).isSameAs(second);
+    }
+
+    @Test
     void aMemberNearItsLimitsAttractsNoAgent() {
         inZoneOf(second);
         second.otherAgents = 1_100;

@@ -26,6 +26,8 @@ public final class AgentRoom {
     private static final long MOVE_NANOS = 30 * SECOND_NANOS;
     /** More than two intervals of {@link #review}. For this long, an agent that moves may count twice. */
     private static final long STALE_NANOS = 5 * SECOND_NANOS;
+    /** No agent moves because another member has up to a twentieth fewer agents than its own. */
+    private static final int UNEVEN_DIVISOR = 20;
 
     /**
      * What a member reports to the others.
@@ -93,6 +95,21 @@ public final class AgentRoom {
             }
         }
         return agents > limit || wasFull(nowNanos) || exceeds(agents, agents, MOVE_NANOS, nowNanos);
+    }
+
+    /** Whether it is known that no other voter has clearly fewer agents than this member has. */
+    public boolean isEven(int agents, long nowNanos) {
+        for (Report report : others.values()) {
+            if (nowNanos - report.atNanos >= STALE_NANOS || isClearlyFewer(report.load.agents, agents)) {
+                return false;
+            }
+        }
+        return !others.isEmpty();
+    }
+
+    /** A small difference does not count, because agents would move back and forth to even it out. */
+    public static boolean isClearlyFewer(int agents, int than) {
+        return than - agents > 1 + than / UNEVEN_DIVISOR;
     }
 
     private boolean wasFull(long nowNanos) {

@@ -43,6 +43,19 @@ final class AgentRoomTest {
         return IntStream.rangeClosed(1, 2 * LIMIT).filter(agents -> !room.isFull(agents, now)).count();
     }
 
+    @Test
+    void theAgentsAreEvenOnlyIfAllVotersReportAboutAsManyOrMore() {
+        assertThat(room.isEven(100, now)).as("an observer").isFalse();
+        voters(3);
+
+        pass(2, 100, 95, 200);
+        assertThat(room.isEven(100, now)).isTrue();
+        assertThat(room.isEven(110, now)).isFalse();
+
+        pass(6, 100, 100, SILENT);
+        assertThat(room.isEven(100, now)).isFalse();
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 300", "3, 200", "5, 240"})
     void eachVoterKeepsRoomForItsShareOfAFailedOne(int voters, int agents) {

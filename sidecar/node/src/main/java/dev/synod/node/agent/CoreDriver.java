@@ -159,9 +159,9 @@ final class CoreDriver implements LocalSessions {
             case AgentEffect.ReadGeneration e ->
                     requests.put(e.request(), SessionRequests.readGeneration(this, link(), e));
             case AgentEffect.AttachSession e ->
-                    requests.put(e.request(), SessionRequests.attach(this, link(), e));
-            case AgentEffect.SendHeartbeat e -> ifOpen(requests.get(e.request()),
-                    request -> request.send(SessionRequests.heartbeat(e.sequence())));
+                    requests.put(e.request(), new MemberStream(this, link(), e));
+            case AgentEffect.SendHeartbeat e -> ifOpen((MemberStream) requests.get(e.request()),
+                    stream -> stream.heartbeat(e.sequence()));
             case AgentEffect.EndSession e -> ifOpen(requests.get(e.request()), MemberRequest::halfClose);
             case AgentEffect.Forward e -> ifOpen(calls.get(e.call()),
                     call -> requests.put(e.request(), call.forward(link(), e.request())));

@@ -1,5 +1,6 @@
 package dev.synod.node.agent;
 
+import dev.synod.agent.LinkEffect;
 import dev.synod.agent.LinkEvent;
 import dev.synod.agent.Roster;
 import dev.synod.agent.Target;
@@ -8,11 +9,15 @@ import dev.synod.node.socket.NeededFlushes;
 import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerProof;
+import dev.synod.node.transport.Beats;
+import dev.synod.transport.v1.Beat;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
 import dev.synod.transport.v1.WatchRosterResponse;
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientTransportFilter;
 import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -21,6 +26,7 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,9 +35,12 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.handler.ssl.SslContext;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +68,8 @@ public final class Link {
     private final ManagedChannel channel;
     /** The context of the reports and the probes. */
     private final Context.CancellableContext reports = Context.ROOT.withCancellation();
+    private final Map<Long, Consumer<Beat>> beating = new HashMap<>();
+    private @Nullable Beats beats;
     private @Nullable ManagedChannel tunnels;
     private int openTunnels;
 
@@ -70,7 +81,7 @@ public final class Link {
         this.tls = tls;
         this.eventLoop = eventLoop;
         this.events = events;
-        this.channel = connect();
+        this.channel = connect(socket -> beats = new Beats(socket, (_, beat) -> answered(beat)));
         ask(HealthGrpc.getWatchMethod(), READY,
                 health -> events
                         .accept(new LinkEvent.Reported(number, health.getStatus() == ServingStatus.SERVING)),
@@ -86,12 +97,25 @@ public final class Link {
                 : new LinkEvent.Broke(number, end));
     }
 
-    private ManagedChannel connect() {
+    /** @param ready receives each connection when it speaks HTTP/2, before its first call */
+    private ManagedChannel connect(Consumer<Channel> ready) {
+        var latest = new AtomicReference<@Nullable Channel>();
         NettyChannelBuilder builder = NettyChannelBuilder
                 .forAddress(Objects.requireNonNull(HostPort.literal(target.address())))
                 .overrideAuthority(target.name())
                 .eventLoopGroup(eventLoop)
-                .channelFactory(this::socket, InetSocketAddress.class)
+                .channelFactory(() -> {
+                    Channel socket = socket();
+                    latest.set(socket);
+                    return socket;
+                }, InetSocketAddress.class)
+                .addTransportFilter(new ClientTransportFilter() {
+                    @Override
+                    public Attributes transportReady(Attributes attributes) {
+                        ready.accept(Objects.requireNonNull(latest.get()));
+                        return attributes;
+                    }
+                })
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .executor(eventLoop)
@@ -100,6 +124,9 @@ public final class Link {
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
                 .disableRetry();
+        // Otherwise gRPC searches all jars for OpenCensus, for each link.
+        InternalNettyChannelBuilder.setStatsEnabled(builder, false);
+        InternalNettyChannelBuilder.setTracingEnabled(builder, false);
         SslContext security = tls.get();
         return security == null
                 ? builder.usePlaintext().intercept(OwnerProof.ifKnown()).build()
@@ -135,13 +162,41 @@ public final class Link {
     }
 
     void probe(long probe) {
+        check(new LinkEvent.ProbeAnswered(number, probe));
+    }
+
+    void echo(long echo) {
+        if (!send(Beat.newBuilder().setSequence(echo).build())) {
+            check(new LinkEvent.Echoed(number, echo, false));
+        }
+    }
+
+    private void check(LinkEvent answered) {
         ask(HealthGrpc.getCheckMethod(), READY, health -> {}, end -> {
             switch (end.status().getCode()) {
                 case UNAVAILABLE -> events.accept(new LinkEvent.ProbeFailed(number, end));
                 case CANCELLED, INTERNAL, UNKNOWN -> {} // either end may have lacked memory for this call
-                default -> events.accept(new LinkEvent.ProbeAnswered(number, probe));
+                default -> events.accept(answered);
             }
         });
+    }
+
+    /** Returns false if the caller must use gRPC. */
+    boolean send(Beat beat) {
+        return beats != null && beats.send(beat);
+    }
+
+    /** The streams that take the answers to beats, by the numbers of their sessions. */
+    Map<Long, Consumer<Beat>> beating() {
+        return beating;
+    }
+
+    private void answered(Beat beat) {
+        if (beat.getSession() == 0) {
+            events.accept(new LinkEvent.Echoed(number, beat.getSequence(), beat.getEven()));
+        } else {
+            beating.getOrDefault(beat.getSession(), _ -> {}).accept(beat);
+        }
     }
 
     private <Q, R> void ask(MethodDescriptor<Q, R> method, Q request, Consumer<R> answers,
@@ -182,7 +237,7 @@ public final class Link {
             endTunnels();
         });
         if (tunnels == null) {
-            tunnels = channel.isShutdown() ? channel : connect();
+            tunnels = channel.isShutdown() ? channel : connect(_ -> {});
             keepBusy(tunnels, eventLoop.newSucceededFuture(true));
         }
         return tunnels;
@@ -196,7 +251,7 @@ public final class Link {
         }
     }
 
-    /** See {@link dev.synod.agent.LinkEffect.Retire}. */
+    /** See {@link LinkEffect.Retire}. */
     void retire() {
         reports.cancel(null);
         channel.shutdown();

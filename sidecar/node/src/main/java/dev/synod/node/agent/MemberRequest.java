@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <R> the type of the answers
  */
-final class MemberRequest<R> extends ClientCall.Listener<R> {
+sealed class MemberRequest<R> extends ClientCall.Listener<R> permits MemberStream {
     /** The status with which a member, or the connection to it, ended a call. */
     record End(Status status, Metadata trailers) implements Opaque {
         StatusRuntimeException error() {

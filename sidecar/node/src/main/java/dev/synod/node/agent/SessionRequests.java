@@ -1,29 +1,22 @@
 package dev.synod.node.agent;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Duration;
 import com.google.protobuf.util.Durations;
 import dev.synod.agent.AgentEffect;
 import dev.synod.agent.AgentEvent;
 import dev.synod.agent.Opaque;
 import dev.synod.agent.SessionMessage;
-import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.GetSessionRequest;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.member.SessionStatus;
-import dev.synod.node.rpc.SessionKeyFilter;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /** The requests about sessions that an agent makes itself, and the protos of {@link SessionMessage}s. */
 final class SessionRequests {
-    /** The member limits it to the TTL. */
-    private static final Duration GRACE_MAX = Durations.fromHours(1);
-
     private record LostClaim(AttachSessionResponse notice) implements Opaque {}
 
     private SessionRequests() {}
@@ -39,35 +32,12 @@ final class SessionRequests {
         return request;
     }
 
-    static MemberRequest<?> attach(CoreDriver driver, Link link, AgentEffect.AttachSession attach) {
-        var request = new MemberRequest<>(driver, attach.request(), link,
-                sendingBytes(SessionServiceGrpc.getAttachSessionMethod()), null, (_, response) -> {
-                    SessionMessage message = message(response);
-                    if (message != null) {
-                        driver.happened(
-                                new AgentEvent.Heard(attach.request(), response.getRevision(), message));
-                    }
-                });
-        AttachSessionRequest.Builder first = AttachSessionRequest.newBuilder();
-        first.getAttachBuilder().setSessionId(attach.session())
-                .setSecret(ByteString.copyFrom(attach.secret().array())).setOnDisconnectGrace(GRACE_MAX);
-        request.start(SessionKeyFilter.headers(attach.application()), first.build().toByteArray());
-        request.readOn(Integer.MAX_VALUE - 1);
-        return request;
-    }
-
-    static byte[] heartbeat(long sequence) {
-        AttachSessionRequest.Builder request = AttachSessionRequest.newBuilder();
-        request.getHeartbeatBuilder().setSequence(sequence);
-        return request.build().toByteArray();
-    }
-
-    private static <R> MethodDescriptor<byte[], R> sendingBytes(MethodDescriptor<?, R> method) {
+    static <R> MethodDescriptor<byte[], R> sendingBytes(MethodDescriptor<?, R> method) {
         return method.toBuilder(Forwarding.BYTES, method.getResponseMarshaller()).build();
     }
 
     /** Null if it means nothing to the core. A member that drains also reports that it is not ready. */
-    private static @Nullable SessionMessage message(AttachSessionResponse response) {
+    static @Nullable SessionMessage message(AttachSessionResponse response) {
         return switch (response.getMessageCase()) {
             case ATTACHED -> {
                 var m = response.getAttached();

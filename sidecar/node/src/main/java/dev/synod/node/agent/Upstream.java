@@ -114,6 +114,7 @@ public final class Upstream {
             case LinkEffect.LookUp e -> lookUp(e.name());
             case LinkEffect.Open e -> open(e);
             case LinkEffect.Probe e -> Objects.requireNonNull(links.get(e.link())).probe(e.probe());
+            case LinkEffect.Echo e -> Objects.requireNonNull(links.get(e.link())).echo(e.echo());
             case LinkEffect.Use e -> use(links.get(e.link()));
             case LinkEffect.Accepted e -> wasAnswered = true;
             case LinkEffect.Retire e -> Objects.requireNonNull(links.remove(e.link())).retire();

@@ -1,5 +1,6 @@
 package dev.synod.node.rpc;
 
+import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.ByteBudget;
 import dev.synod.node.core.SharedLimit;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +75,15 @@ public final class Connection {
 
         /** The {@link SessionKeyFilter#application} of its client. */
         long application();
+
+        /**
+         * A heartbeat has arrived beside the stream with this generation. Only members get such heartbeats.
+         *
+         * @param received the number of messages of the stream that its client had received
+         * @param beside sends the reply beside the stream, or returns false
+         */
+        default void heartbeat(long generation, long sequence, long received,
+                Predicate<AttachSessionResponse> beside) {}
 
         /** The connection has ended. */
         void connectionEnded();
@@ -140,6 +151,12 @@ public final class Connection {
     static Connection of(Attributes attributes, CallLimits limits) {
         Connection connection = attributes.get(ATTRIBUTE);
         return connection == null ? new Connection(limits, Caller.UNKNOWN) : connection;
+    }
+
+    /** The session with this number; null unless it is attached over the connection with these attributes. */
+    public static @Nullable Session session(Attributes attributes, long number) {
+        Connection connection = attributes.get(ATTRIBUTE);
+        return connection == null ? null : connection.sessions.get(number);
     }
 
     static boolean isOfAgent(Attributes attributes) {

@@ -149,7 +149,7 @@ final class PeerLane {
             ServerCallStreamObserver<ConnectResponse> answers = theirs;
             PlainFrames connection = plainNow();
             if (connection != null) {
-                connection.send(queue, meters);
+                connection.send(queue, meters::sent);
             } else if (state == State.OPEN && ours != null) {
                 flush(ours, frame -> ConnectRequest.newBuilder().setFrame(frame).build());
             } else if (answers != null) {

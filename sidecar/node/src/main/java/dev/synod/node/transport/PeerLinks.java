@@ -111,6 +111,7 @@ public final class PeerLinks implements FrameSender {
      */
     public void connections(Function<SocketAddress, @Nullable Channel> from) {
         connections = from;
+        roster.connections(from);
     }
 
     /** The service that peers call. */
@@ -141,7 +142,7 @@ public final class PeerLinks implements FrameSender {
 
     /** Notifies the peers of the agents of this member. Must be called every two seconds. */
     public void reportAgents() {
-        roster.room().review(roster.agents(), System.nanoTime());
+        roster.review();
         peers.values().forEach(peer -> peer.consensus().reportAgents());
     }
 

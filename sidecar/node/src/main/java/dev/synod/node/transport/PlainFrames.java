@@ -11,10 +11,12 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Flags;
+import io.netty.handler.codec.http2.Http2FrameListener;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +44,11 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     /** Short frames are written together up to this size. */
     static final int WRITE_BYTES = 64 << 10;
 
+    /** The content of the pings with which a server of gRPC checks a silent connection. */
+    private static final long KEEP_ALIVE_PING = 0xDEAD;
+
     private final ChannelHandlerContext http;
+    private final Http2FrameListener grpc;
     private final Runnable onWritable;
     private final Consumer<byte[]> received;
     private final Shortcut.@Nullable Open shortcut;
@@ -50,8 +56,10 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     /** The parts of a long frame that have arrived. */
     private @Nullable ByteArrayOutputStream begun;
 
-    private PlainFrames(ChannelHandlerContext http, Consumer<byte[]> received, Runnable onWritable) {
+    private PlainFrames(ChannelHandlerContext http, Http2FrameListener grpc, Consumer<byte[]> received,
+            Runnable onWritable) {
         this.http = http;
+        this.grpc = grpc;
         this.received = received;
         this.onWritable = onWritable;
         this.shortcut = Shortcut.open(http.channel(), this::takeWholeFrames);
@@ -69,8 +77,8 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
             return null;
         }
         ChannelHandlerContext http = connection.pipeline().context(handler);
-        PlainFrames frames = new PlainFrames(http, received, onWritable);
-        handler.decoder().frameListener(frames.new Receiver(handler));
+        PlainFrames frames = new PlainFrames(http, handler.decoder().frameListener(), received, onWritable);
+        handler.decoder().frameListener(frames.new Receiver());
         connection.pipeline().addBefore(http.name(), null, frames);
         return frames;
     }
@@ -87,18 +95,18 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         return announced;
     }
 
-    /** Sends what the connection accepts, many frames in one write. */
-    void send(FrameQueue queue, PeerMeters meters) {
-        if (queue.isEmpty() || sendByShortcut(queue, meters)) {
+    /** Sends what the connection accepts, many frames in one write. {@code sent} gets their sizes. */
+    void send(FrameQueue queue, IntConsumer sent) {
+        if (queue.isEmpty() || sendByShortcut(queue, sent)) {
             return;
         }
         while (!queue.isEmpty() && http.channel().isWritable()) {
-            http.write(next(queue, meters)); // past the handler of gRPC, to TLS or the socket
+            http.write(next(queue, sent)); // past the handler of gRPC, to TLS or the socket
         }
         http.flush();
     }
 
-    private boolean sendByShortcut(FrameQueue queue, PeerMeters meters) {
+    private boolean sendByShortcut(FrameQueue queue, IntConsumer sent) {
         if (shortcut == null || queue.bytes() + (long) HEADER_BYTES * queue.size() > Shortcut.BYTES_MAX) {
             return false;
         }
@@ -109,19 +117,19 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
         while (!queue.isEmpty()) {
             byte[] frame = queue.next();
             out.put(header(frame.length, 0)).put(frame);
-            meters.sent(frame.length);
+            sent.accept(frame.length);
         }
         shortcut.write();
         return true;
     }
 
-    private ByteBuf next(FrameQueue queue, PeerMeters meters) {
+    private ByteBuf next(FrameQueue queue, IntConsumer sent) {
         ByteBuf out = http.alloc().directBuffer((int) Math.min(queue.bytes() + HEADER_BYTES, WRITE_BYTES));
         try {
             do {
                 byte[] frame = queue.next();
                 encode(frame, out);
-                meters.sent(frame.length);
+                sent.accept(frame.length);
             } while (!queue.isEmpty() && out.readableBytes() < WRITE_BYTES);
             return out.retain();
         } finally {
@@ -154,6 +162,22 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     // ---- receiving ----------------------------------------------------------------------------------------
 
+    /**
+     * Lets gRPC know that the peer lives. It does not see these frames, so it would check the connection with
+     * pings, and close it if the peer is paused just then. These two calls have no other effect.
+     */
+    void showLife() {
+        try {
+            if (http.channel().parent() == null) {
+                grpc.onPingRead(http, KEEP_ALIVE_PING);
+            } else {
+                grpc.onPingAckRead(http, KEEP_ALIVE_PING);
+            }
+        } catch (Http2Exception e) {
+            http.pipeline().fireExceptionCaught(e);
+        }
+    }
+
     /** Takes frames that have one part and no flags, up to the first other one. */
     private void takeWholeFrames(ByteBuffer in) {
         while (begun == null && in.remaining() >= HEADER_BYTES) {
@@ -172,8 +196,8 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     }
 
     private final class Receiver extends Http2FrameListenerDecorator {
-        Receiver(Http2ConnectionHandler handler) {
-            super(handler.decoder().frameListener());
+        Receiver() {
+            super(grpc);
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.synod.node.transport;
 import dev.synod.member.AgentRoom;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.core.SharedLimit;
+import dev.synod.node.rpc.Connection;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
 import dev.synod.transport.v1.WatchRosterResponse;
@@ -10,6 +11,7 @@ import io.grpc.Attributes;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -18,8 +20,13 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reports to agents where the voters are, and whether there is room for them. Used on the event loop. */
+/**
+ * Reports to agents where the voters are, and whether there is room for them. It also opens their connections
+ * for {@link Beats}. Used on the event loop.
+ */
 final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
+    private static final int CROWD_MIN = 100;
+
     /** One for each connection, whose number the port limits. */
     private final Map<SocketAddress, Watcher> watchers = new HashMap<>();
     /** Only counts the watchers of each team. */
@@ -28,6 +35,7 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     private String ownName = "";
     private IntPredicate isCrowded = agents -> false;
     private Function<Attributes, Object> teamOf = connection -> "";
+    private Function<SocketAddress, @Nullable Channel> connections = agent -> null;
     private AgentRoom room = new AgentRoom(Integer.MAX_VALUE);
 
     /** See {@link PeerLinks#limitAgents}. */
@@ -39,6 +47,11 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
     void judgeBy(IntPredicate crowded, Function<Attributes, Object> team) {
         isCrowded = crowded;
         teamOf = team;
+    }
+
+    /** See {@link PeerLinks#connections}. */
+    void connections(Function<SocketAddress, @Nullable Channel> from) {
+        connections = from;
     }
 
     AgentRoom room() {
@@ -63,6 +76,12 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
         }
     }
 
+    /** Must be called every two seconds. */
+    void review() {
+        room.review(agents(), System.nanoTime());
+        List.copyOf(watchers.values()).forEach(Watcher::send);
+    }
+
     @Override
     public void watchRoster(WatchRosterRequest request, StreamObserver<WatchRosterResponse> responses) {
         var stream = (ServerCallStreamObserver<WatchRosterResponse>) responses;
@@ -81,7 +100,26 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
             counted.release();
         });
         stream.setOnReadyHandler(watcher::send);
+        answerBeats(connections.apply(agent), PeerIdentity.CONNECTION.get());
         watcher.send();
+    }
+
+    private void answerBeats(@Nullable Channel connection, Attributes attributes) {
+        if (connection == null || connection.pipeline().get(PlainFrames.class) != null) {
+            return; // it has ended, or this is not its first roster
+        }
+        new Beats(connection, (beats, beat) -> {
+            if (beat.getSession() == 0) {
+                boolean isEven = room.isEven(agents(), System.nanoTime());
+                boolean _ = beats.send(beat.toBuilder().setEven(isEven).build());
+                return;
+            }
+            Connection.Session session = Connection.session(attributes, beat.getSession());
+            if (session != null) {
+                session.heartbeat(beat.getGeneration(), beat.getSequence(), beat.getReceived(),
+                        answer -> beats.send(beat.toBuilder().setAnswer(answer).build()));
+            }
+        }).announce();
     }
 
     /** An agent that reads slowly gets only the last roster. */
@@ -90,6 +128,8 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
         private final String ownAddress;
         private final Object team;
         private @Nullable WatchRosterResponse sent;
+        /** Above this number, the agent would be too impatient for the crowd around it after a failure. */
+        private int resendAbove;
 
         Watcher(ServerCallStreamObserver<WatchRosterResponse> stream, String ownAddress, Object team) {
             this.stream = stream;
@@ -98,8 +138,9 @@ final class RosterService extends RosterServiceGrpc.RosterServiceImplBase {
         }
 
         void send() {
-            if (stream.isReady() && roster != sent) {
+            if (stream.isReady() && (roster != sent || agents() > resendAbove)) {
                 sent = roster;
+                resendAbove = agents() * 3 / 2 + CROWD_MIN;
                 var message = roster.toBuilder().setAddress(ownAddress).setAgents(watchers.size())
                         .setCrowded(isCrowded.test(watchers.size()))
                         .setFull(room.isFull(watchers.size(), System.nanoTime())

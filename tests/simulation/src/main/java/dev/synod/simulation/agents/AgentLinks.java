@@ -79,6 +79,8 @@ final class AgentLinks {
             case LinkEffect.Probe e -> ifOpen(links.get(e.link()), link -> link
                     .begin(new Frame.Ping(e.probe()),
                             () -> events.accept(new LinkEvent.ProbeFailed(e.link(), BROKEN))));
+            case LinkEffect.Echo e ->
+                    ifOpen(links.get(e.link()), link -> link.socket.send(new Frame.Echo(e.echo(), false)));
             case LinkEffect.Use e -> {
                 used = links.get(e.link());
                 if (used == null && e.link() != 0) {
@@ -183,6 +185,7 @@ final class AgentLinks {
                 }
                 case Frame.Refused f -> events.accept(new LinkEvent.Refused(number, BROKEN));
                 case Frame.Ping f -> events.accept(new LinkEvent.ProbeAnswered(number, f.probe()));
+                case Frame.Echo f -> events.accept(new LinkEvent.Echoed(number, f.echo(), f.isEven()));
                 case Frame.Message f -> events.accept(new AgentEvent.Heard(f.id(), 0, f.message()));
                 case Frame.Generation f -> {
                     requests.remove(f.id());

@@ -70,6 +70,10 @@ final class AgentPort {
         }
     }
 
+    boolean isEven() {
+        return peers().stream().noneMatch(peer -> AgentRoom.isClearlyFewer(peer.agents(), agents()));
+    }
+
     private List<AgentPort> peers() {
         return addresses.running().stream().map(MemberFrontend::port).filter(port -> port != this).toList();
     }

@@ -30,6 +30,9 @@ sealed interface Frame {
     /** A probe, which the member sends back. */
     record Ping(long probe) implements Frame {}
 
+    /** Measures a round trip. The member sends it back, with its own {@code isEven}. */
+    record Echo(long echo, boolean isEven) implements Frame {}
+
     record Attach(long id, long session, Bytes secret, long graceNanos) implements Frame {}
 
     record Heartbeat(long id, long sequence) implements Frame {}

@@ -221,6 +221,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Frame.Watch f when f.isOn() -> port.watch(socket);
                 case Frame.Watch f -> port.unwatch(socket);
                 case Frame.Ping f -> socket.send(f);
+                case Frame.Echo f -> socket.send(new Frame.Echo(f.echo(), port.isEven()));
                 case Frame.Attach f -> new Stream(this, f).attach();
                 case Frame.Heartbeat f -> ofStream(f.id(), stream -> stream.heartbeat(f.sequence()));
                 case Frame.Goodbye f -> ofStream(f.id(), stream -> stream.ended(true));

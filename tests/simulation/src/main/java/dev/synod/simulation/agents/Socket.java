@@ -104,7 +104,7 @@ final class Socket {
 
     private void add(Frame frame) {
         if (!cut && open) {
-            long delayNanos = frame instanceof Frame.Ping
+            long delayNanos = frame instanceof Frame.Echo
                     ? distanceNanos
                     : outside.random().below(outside.facts().knobs().get(Knob.DELAY) + MILLISECOND_NANOS);
             inbound.add(new Arrival(outside.facts().nowNanos() + delayNanos, frame));
@@ -120,7 +120,7 @@ final class Socket {
     private void schedule() {
         if (!scheduled && !inbound.isEmpty()) {
             scheduled = true;
-            long noiseNanos = MILLISECOND_NANOS / (inbound.element().frame() instanceof Frame.Ping ? 10 : 1);
+            long noiseNanos = MILLISECOND_NANOS / (inbound.element().frame() instanceof Frame.Echo ? 10 : 1);
             outside.at(nextNanos() + outside.random().below(noiseNanos), this::read);
         }
     }

@@ -1,6 +1,7 @@
 package dev.synod.node.front.grpc;
 
 import dev.synod.bytes.Bytes;
+import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.member.MemberEffects.SessionNotice;
 import dev.synod.member.SessionStatus;
 import dev.synod.node.access.Caller;
@@ -9,6 +10,7 @@ import dev.synod.node.rpc.SessionKeyFilter;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A session whose application is attached to this process, or is attaching. */
@@ -58,6 +60,13 @@ final class Attachment implements Connection.Session {
     @Override
     public long application() {
         return application;
+    }
+
+    @Override
+    public void heartbeat(long of, long sequence, long received, Predicate<AttachSessionResponse> beside) {
+        if (stream != null && of == generation) {
+            stream.heartbeat(this, sequence, received, beside);
+        }
     }
 
     /** A stream reports its own end, because it knows whether the client has left. */

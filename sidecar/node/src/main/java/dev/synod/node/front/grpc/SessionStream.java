@@ -3,6 +3,7 @@ package dev.synod.node.front.grpc;
 import com.google.protobuf.Duration;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
+import dev.synod.coordination.v1.AttachSessionResponse.HeartbeatReply;
 import dev.synod.coordination.v1.AttachSessionResponse.StateChange;
 import dev.synod.coordination.v1.Cause;
 import dev.synod.coordination.v1.ClaimKind;
@@ -16,6 +17,7 @@ import dev.synod.node.core.Coordinator;
 import dev.synod.node.core.Coordinator.Standing;
 import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.Callers;
+import dev.synod.node.rpc.Connection;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.Feed;
 import dev.synod.node.rpc.Presence;
@@ -26,7 +28,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +47,8 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     private final Presence presence;
     private final Caller caller = Callers.current();
     private @Nullable Attachment attachment;
+    /** The number of messages that were given to the feed. */
+    private long sent;
     private boolean attaching;
     private boolean gone;
 
@@ -125,7 +130,7 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
                     .setState(state(standing.status()))
                     .setGuaranteedFor(Views.duration(standing.guaranteedFor()))
                     .setSessionNumber(joined.session);
-            return response;
+            send(response, standing.revision());
         });
         joined.join(this);
         out.request(1);
@@ -142,14 +147,30 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
         presence.heartbeat(heartbeat);
         withStanding(alive, standing -> {
             out.request(1);
-            AttachSessionResponse.Builder response = AttachSessionResponse.newBuilder();
-            response.getHeartbeatReplyBuilder()
-                    .setSequence(heartbeat.getSequence())
-                    .setSocketDiffers(presence.socketDiffers())
-                    .setState(state(standing.status()))
-                    .setGuaranteedFor(Views.duration(standing.guaranteedFor()));
-            return response;
+            send(reply(heartbeat.getSequence(), standing), standing.revision());
         });
+    }
+
+    /** See {@link Connection.Session#heartbeat}. */
+    void heartbeat(Attachment alive, long sequence, long received, Predicate<AttachSessionResponse> beside) {
+        if (gone) {
+            return;
+        }
+        attachments.heard(alive);
+        withStanding(alive, standing -> {
+            AttachSessionResponse.Builder reply = reply(sequence, standing).setRevision(standing.revision());
+            if (received != sent || !beside.test(reply.build())) {
+                send(reply, standing.revision());
+            }
+        });
+    }
+
+    private AttachSessionResponse.Builder reply(long sequence, Standing standing) {
+        return AttachSessionResponse.newBuilder().setHeartbeatReply(HeartbeatReply.newBuilder()
+                .setSequence(sequence)
+                .setSocketDiffers(presence.socketDiffers())
+                .setState(state(standing.status()))
+                .setGuaranteedFor(Views.duration(standing.guaranteedFor())).build());
     }
 
     // To the application.
@@ -158,7 +179,8 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     void changed(SessionStatus status, boolean closed) {
         boolean last = status == SessionStatus.EXPIRED || status == SessionStatus.MOVED;
         if (!last && attachment != null) {
-            withStanding(attachment, standing -> stateChange(standing.status(), standing.guaranteedFor()));
+            withStanding(attachment, standing -> send(
+                    stateChange(standing.status(), standing.guaranteedFor()), standing.revision()));
             return;
         }
         AttachSessionResponse.Builder response = stateChange(status, java.time.Duration.ZERO);
@@ -211,15 +233,19 @@ final class SessionStream implements StreamObserver<AttachSessionRequest> {
     }
 
     private void say(AttachSessionResponse.Builder response) {
-        steps.then(calls.revision(), at -> feed.add(response.setRevision(at).build(), 1, at));
+        steps.then(calls.revision(), at -> send(response, at));
+    }
+
+    private void send(AttachSessionResponse.Builder response, long revision) {
+        sent++;
+        feed.add(response.setRevision(revision).build(), 1, revision);
     }
 
     /** Reports the current state of the session, before anything that happens in the meantime. */
-    private void withStanding(Attachment of, Function<Standing, AttachSessionResponse.Builder> words) {
+    private void withStanding(Attachment of, Consumer<Standing> report) {
         steps.then(coordinator.standing(of.session), standing -> {
             if (standing != null) {
-                long revision = standing.revision();
-                feed.add(words.apply(standing).setRevision(revision).build(), 1, revision);
+                report.accept(standing);
             } else if (!of.over) {
                 feed.fail(Errors.failed(new Answer.Failed(Failure.SESSION_NOT_ATTACHED, false, null, 0)));
             }
