@@ -83,6 +83,9 @@ final class Addresses {
     }
 
     void lookUp(Pod pod, String name, Consumer<List<String>> result) {
+        if (pods.outside().isHealed()) {
+            degrade(0, false); // all members may restart now, and only DNS knows their new addresses
+        }
         if (pods.random().chance(lostShare)) {
             pods.count(LOST);
             pod.after(pods.random().between(5, 40) * SECOND_NANOS, () -> result.accept(List.of()));
