@@ -202,6 +202,15 @@ public final class AgentCore {
         return calls.canMove(sentBeforeNanos);
     }
 
+    /** The time until the next guarantee of a session ends. */
+    long leastGuaranteeNanos() {
+        long least = Long.MAX_VALUE;
+        for (Session session : sessions.values()) {
+            least = session.isGuaranteed(now()) ? Math.min(least, session.guaranteedNanos()) : least;
+        }
+        return least;
+    }
+
     boolean isStopped() {
         return stopped;
     }

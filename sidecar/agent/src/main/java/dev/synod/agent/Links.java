@@ -216,7 +216,8 @@ final class Links {
         tried.addAll(book.all()); // they wait for the round
         reportUnusable(link);
         restEndsNanos = agent.afterAbout(link.hasFailed() ? times.roundDelayNanosMin() : times.restNanos());
-        nextRound.set(restEndsNanos + (link.hasFailed() ? 0 : crowdNanos() / 4));
+        nextRound.set(
+                restEndsNanos + (link.hasFailed() ? 0 : times.crowdNanos(link.roster().agents()) / 4));
         agent.linkChanged();
     }
 
@@ -228,8 +229,11 @@ final class Links {
         }
     }
 
+    /** The next member may be dead too, so sessions must keep enough time for a further one. */
     private long crowdNanos() {
-        return used == null ? 0 : times.crowdNanos(used.roster().agents());
+        return used == null
+                ? 0
+                : Math.min(times.crowdNanos(used.roster().agents()), agent.leastGuaranteeNanos() / 4);
     }
 
     private void beginRound() {

@@ -138,7 +138,7 @@ final class Session {
         return heartbeats == null ? SessionStatus.JEOPARDY : heartbeats.status(now);
     }
 
-    private long guaranteedNanos() {
+    long guaranteedNanos() {
         return heartbeats == null ? 0 : heartbeats.guaranteedNanos(agent.now());
     }
 

@@ -75,4 +75,17 @@ final class CrowdTest {
         assertThat(network.links.values()).containsAll(network.members.stream()
                 .filter(member -> !member.answersProbes).toList());
     }
+
+    @Test
+    void itLeavesItsSessionsEnoughTimeForAFurtherMember() {
+        ScriptedAgent agent = startAmong(3_000);
+        agent.open();
+        network.others().forEach(member -> member.answersProbes = false);
+        network.kill(network.own());
+
+        agent.pass(9 * SECOND / 2);
+
+        assertThat(network.links.values()).containsAll(network.members.stream()
+                .filter(member -> !member.answersProbes).toList());
+    }
 }

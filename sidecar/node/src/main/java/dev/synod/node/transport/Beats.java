@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything on the event loop.
  */
 public final class Beats {
-    /** Enough for the beats of two thousand sessions at once. Further ones are lost, or use gRPC. */
-    private static final int WAITING_BYTES_MAX = 64 << 10;
+    private static final int BEAT_BYTES_MAX = 128;
+    /** The beats of further sessions use gRPC, whose queues belong to the budgets of the process. */
+    private static final int UNSENT_MAX = 128;
+    /** Enough for all that an agent sends in a pause of its member. Further ones are dropped. */
+    private static final int ARRIVED_MAX = 4 * UNSENT_MAX;
 
     private final Channel connection;
     private final BiConsumer<Beats, Beat> received;
-    private final FrameQueue arrived = new FrameQueue(WAITING_BYTES_MAX);
-    private final FrameQueue unsent = new FrameQueue(WAITING_BYTES_MAX);
+    private final FrameQueue arrived = new FrameQueue(ARRIVED_MAX * BEAT_BYTES_MAX);
+    private final FrameQueue unsent = new FrameQueue(UNSENT_MAX * BEAT_BYTES_MAX);
     private final @Nullable PlainFrames frames;
     private boolean hasTurn;
 
@@ -27,7 +30,7 @@ public final class Beats {
     public Beats(Channel connection, BiConsumer<Beats, Beat> received) {
         this.connection = connection;
         this.received = received;
-        this.frames = PlainFrames.on(connection, this::arrive, this::askForTurn);
+        this.frames = PlainFrames.on(connection, BEAT_BYTES_MAX, this::arrive, this::askForTurn);
     }
 
     /** Tells the agent that this member answers beats. */
@@ -39,7 +42,8 @@ public final class Beats {
 
     /** Returns false if the caller must use gRPC: the other end knows no beats, or too many are waiting. */
     public boolean send(Beat beat) {
-        if (frames == null || !frames.announced() || !unsent.add(beat.toByteArray())) {
+        if (frames == null || !frames.announced() || !connection.isWritable() || unsent.size() == UNSENT_MAX
+                || !unsent.add(beat.toByteArray())) {
             return false;
         }
         askForTurn();
@@ -48,7 +52,7 @@ public final class Beats {
 
     /** Nothing may be written while a connection is read, so the beat waits for a task. */
     private void arrive(byte[] frame) {
-        if (frame.length < WAITING_BYTES_MAX && arrived.add(frame)) {
+        if (frame.length <= BEAT_BYTES_MAX && arrived.size() < ARRIVED_MAX && arrived.add(frame)) {
             askForTurn();
         }
     }

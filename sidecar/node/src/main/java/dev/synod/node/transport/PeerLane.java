@@ -319,7 +319,8 @@ final class PeerLane {
                 greeted = true;
                 Channel connection = dialed.connection().get();
                 if (lane == Lane.LANE_CONSENSUS && connection != null) {
-                    plain = PlainFrames.on(connection, this::arrived, PeerLane.this::flush);
+                    plain = PlainFrames.on(connection, Dialer.MESSAGE_BYTES_MAX, this::arrived,
+                            PeerLane.this::flush);
                 }
                 var hello = links.hello(peer, lane).toBuilder().setAddress(links.ownAddress(connection));
                 stream.onNext(ConnectRequest.newBuilder().setHello(hello).build());
@@ -486,7 +487,7 @@ final class PeerLane {
             return null;
         }
         boolean answers = links.answers(peer);
-        PlainFrames frames = PlainFrames.on(connection, frame -> {
+        PlainFrames frames = PlainFrames.on(connection, Dialer.MESSAGE_BYTES_MAX, frame -> {
             if (stream == theirs) {
                 answering = answers;
                 received(frame);

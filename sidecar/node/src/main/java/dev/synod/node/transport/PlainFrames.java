@@ -49,6 +49,7 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
 
     private final ChannelHandlerContext http;
     private final Http2FrameListener grpc;
+    private final int bytesMax;
     private final Runnable onWritable;
     private final Consumer<byte[]> received;
     private final Shortcut.@Nullable Open shortcut;
@@ -56,10 +57,11 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     /** The parts of a long frame that have arrived. */
     private @Nullable ByteArrayOutputStream begun;
 
-    private PlainFrames(ChannelHandlerContext http, Http2FrameListener grpc, Consumer<byte[]> received,
-            Runnable onWritable) {
+    private PlainFrames(ChannelHandlerContext http, Http2FrameListener grpc, int bytesMax,
+            Consumer<byte[]> received, Runnable onWritable) {
         this.http = http;
         this.grpc = grpc;
+        this.bytesMax = bytesMax;
         this.received = received;
         this.onWritable = onWritable;
         this.shortcut = Shortcut.open(http.channel(), this::takeWholeFrames);
@@ -68,16 +70,18 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
     /**
      * Prepares a connection for such frames in both directions. Must be called before the peer can send any.
      *
+     * @param bytesMax the longest frame that may arrive in parts
      * @param received called with each frame that arrives
      * @param onWritable called when the connection accepts frames again
      */
-    static @Nullable PlainFrames on(Channel connection, Consumer<byte[]> received, Runnable onWritable) {
+    static @Nullable PlainFrames on(Channel connection, int bytesMax, Consumer<byte[]> received,
+            Runnable onWritable) {
         Http2ConnectionHandler handler = connection.pipeline().get(Http2ConnectionHandler.class);
         if (handler == null) {
             return null;
         }
         ChannelHandlerContext http = connection.pipeline().context(handler);
-        PlainFrames frames = new PlainFrames(http, handler.decoder().frameListener(), received, onWritable);
+        var frames = new PlainFrames(http, handler.decoder().frameListener(), bytesMax, received, onWritable);
         handler.decoder().frameListener(frames.new Receiver());
         connection.pipeline().addBefore(http.name(), null, frames);
         return frames;
@@ -217,10 +221,10 @@ final class PlainFrames extends ChannelInboundHandlerAdapter {
                 received.accept(part);
                 return;
             }
-            whole = whole == null ? new ByteArrayOutputStream(2 * PART_BYTES_MAX) : whole;
-            if (whole.size() + part.length > Dialer.MESSAGE_BYTES_MAX) {
+            whole = whole == null ? new ByteArrayOutputStream(2 * part.length) : whole;
+            if (whole.size() + part.length > bytesMax) {
                 throw Http2Exception.connectionError(Http2Error.ENHANCE_YOUR_CALM,
-                        "a frame is longer than %d bytes", Dialer.MESSAGE_BYTES_MAX);
+                        "a frame is longer than %d bytes", bytesMax);
             }
             whole.writeBytes(part);
             begun = continues ? whole : null;

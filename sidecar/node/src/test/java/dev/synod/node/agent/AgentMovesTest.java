@@ -23,6 +23,7 @@ import dev.synod.node.front.grpc.Shown;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.socket.Sockets;
+import dev.synod.transport.v1.Beat;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -30,6 +31,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -87,6 +89,30 @@ class AgentMovesTest {
 
     private static SessionState stateOf(AttachSessionResponse response) {
         return response.getStateChange().getState();
+    }
+
+    @Test
+    void theAnswerToABeatIsIgnoredIfAMessageOfTheStreamHasOvertakenIt() {
+        moveTo(second);
+        AttachedSession session = session();
+        ScriptedMember.Attaching member = second.attaching();
+        member.attached(1);
+        assertThat(session.received().next().hasAttached()).isTrue();
+        member.stands(SessionState.SESSION_STATE_JEOPARDY);
+        assertThat(stateOf(session.received().next())).isEqualTo(SessionState.SESSION_STATE_JEOPARDY);
+
+        answerBeat(1, SessionState.SESSION_STATE_EXPIRED);
+        answerBeat(2, SessionState.SESSION_STATE_MOVED);
+
+        assertThat(stateOf(session.received().next())).isEqualTo(SessionState.SESSION_STATE_MOVED);
+    }
+
+    /** The answer has a state, because the application can see that. */
+    private void answerBeat(long received, SessionState state) {
+        Beat.Builder beat = Beat.newBuilder().setGeneration(1).setReceived(received);
+        beat.getAnswerBuilder().getStateChangeBuilder().setState(state);
+        served.coordinator.play(() -> Objects.requireNonNull(agent.upstream().current()).beating().values()
+                .forEach(stream -> stream.accept(beat.build())));
     }
 
     // Grants.

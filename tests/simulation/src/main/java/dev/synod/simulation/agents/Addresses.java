@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.Roster;
 import dev.synod.agent.Target;
+import dev.synod.simulation.port.Knob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -83,8 +84,8 @@ final class Addresses {
     }
 
     void lookUp(Pod pod, String name, Consumer<List<String>> result) {
-        if (pods.outside().isHealed()) {
-            degrade(0, false); // all members may restart now, and only DNS knows their new addresses
+        if (pods.outside().isHealed() && pods.knobs().isOn(Knob.HEAL_RESTART)) {
+            degrade(0, false); // all members restart now, and only DNS knows their new addresses
         }
         if (pods.random().chance(lostShare)) {
             pods.count(LOST);
