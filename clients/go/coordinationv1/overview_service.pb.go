@@ -81,14 +81,16 @@ func (x StuckWork_Kind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use StuckWork_Kind.Descriptor instead.
 func (StuckWork_Kind) EnumDescriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{4, 0}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{5, 0}
 }
 
 // A request for an overview.
 type GetOverviewRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Shows only names with this prefix, which begins with the namespace; empty for all.
-	Prefix        string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	Prefix string `protobuf:"bytes,1,opt,name=prefix,proto3" json:"prefix,omitempty"`
+	// Selects items among all with that prefix, also beyond the first 2,000.
+	Selection     *OverviewSelection `protobuf:"bytes,2,opt,name=selection,proto3" json:"selection,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -130,7 +132,130 @@ func (x *GetOverviewRequest) GetPrefix() string {
 	return ""
 }
 
-// An overview at one revision. Each list has at most 2,000 items, and all together have about 1.5 MiB at most.
+func (x *GetOverviewRequest) GetSelection() *OverviewSelection {
+	if x != nil {
+		return x.Selection
+	}
+	return nil
+}
+
+// The items that an overview shows.
+type OverviewSelection struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Without a subject, each list has its first items.
+	//
+	// Types that are valid to be assigned to Subject:
+	//
+	//	*OverviewSelection_Filter
+	//	*OverviewSelection_Name
+	//	*OverviewSelection_SessionId
+	Subject isOverviewSelection_Subject `protobuf_oneof:"subject"`
+	// If the prefix of the request matches no namespace, it also applies within each namespace.
+	PrefixMayOmitNamespace bool `protobuf:"varint,4,opt,name=prefix_may_omit_namespace,json=prefixMayOmitNamespace,proto3" json:"prefix_may_omit_namespace,omitempty"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
+}
+
+func (x *OverviewSelection) Reset() {
+	*x = OverviewSelection{}
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OverviewSelection) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OverviewSelection) ProtoMessage() {}
+
+func (x *OverviewSelection) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OverviewSelection.ProtoReflect.Descriptor instead.
+func (*OverviewSelection) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *OverviewSelection) GetSubject() isOverviewSelection_Subject {
+	if x != nil {
+		return x.Subject
+	}
+	return nil
+}
+
+func (x *OverviewSelection) GetFilter() string {
+	if x != nil {
+		if x, ok := x.Subject.(*OverviewSelection_Filter); ok {
+			return x.Filter
+		}
+	}
+	return ""
+}
+
+func (x *OverviewSelection) GetName() string {
+	if x != nil {
+		if x, ok := x.Subject.(*OverviewSelection_Name); ok {
+			return x.Name
+		}
+	}
+	return ""
+}
+
+func (x *OverviewSelection) GetSessionId() int64 {
+	if x != nil {
+		if x, ok := x.Subject.(*OverviewSelection_SessionId); ok {
+			return x.SessionId
+		}
+	}
+	return 0
+}
+
+func (x *OverviewSelection) GetPrefixMayOmitNamespace() bool {
+	if x != nil {
+		return x.PrefixMayOmitNamespace
+	}
+	return false
+}
+
+type isOverviewSelection_Subject interface {
+	isOverviewSelection_Subject()
+}
+
+type OverviewSelection_Filter struct {
+	// The items that contain this text, in any case: in their name, in the identity, pod or Kubernetes namespace of a
+	// client, in a label of a session, in an error, or in a state. "session N" and "shard N" match that number. Whole
+	// names are first in each list, followed by other matches in names.
+	Filter string `protobuf:"bytes,1,opt,name=filter,proto3,oneof"`
+}
+
+type OverviewSelection_Name struct {
+	// The lock, election, job and group with this name, which begins with the namespace.
+	Name string `protobuf:"bytes,2,opt,name=name,proto3,oneof"`
+}
+
+type OverviewSelection_SessionId struct {
+	// The session with this number, and all that it holds or waits for.
+	SessionId int64 `protobuf:"varint,3,opt,name=session_id,json=sessionId,proto3,oneof"`
+}
+
+func (*OverviewSelection_Filter) isOverviewSelection_Subject() {}
+
+func (*OverviewSelection_Name) isOverviewSelection_Subject() {}
+
+func (*OverviewSelection_SessionId) isOverviewSelection_Subject() {}
+
+// An overview at one revision. Each list has at most 2,000 items, and all together have about 2 MiB at most. With a
+// filter, the lists have the order of the filter.
 type GetOverviewResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The revision at which the state was read.
@@ -143,7 +268,7 @@ type GetOverviewResponse struct {
 	Members []*GetOverviewResponse_Member `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
 	// The locks in use, sorted by name, except for those of groups.
 	Locks []*GetOverviewResponse_Entry `protobuf:"bytes,5,rep,name=locks,proto3" json:"locks,omitempty"`
-	// Whether there are further locks. Use a prefix to see them.
+	// Whether there are further locks. Use a prefix or a selection to see them.
 	MoreLocks bool `protobuf:"varint,6,opt,name=more_locks,json=moreLocks,proto3" json:"more_locks,omitempty"`
 	// The elections with candidates, sorted by name.
 	Elections []*GetOverviewResponse_Entry `protobuf:"bytes,7,rep,name=elections,proto3" json:"elections,omitempty"`
@@ -172,13 +297,26 @@ type GetOverviewResponse struct {
 	StuckWork []*StuckWork `protobuf:"bytes,18,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
 	// Whether there may be further stuck work.
 	MoreStuckWork bool `protobuf:"varint,19,opt,name=more_stuck_work,json=moreStuckWork,proto3" json:"more_stuck_work,omitempty"`
+	// The selection that the member has applied. Unset if the request has none, or if the member has release 0.10.0.
+	Selection *OverviewSelection `protobuf:"bytes,20,opt,name=selection,proto3" json:"selection,omitempty"`
+	// The first 16 prefixes of the names that the overview covers, by the request and the rights of the client. An empty
+	// prefix covers all names.
+	Scope []string `protobuf:"bytes,21,rep,name=scope,proto3" json:"scope,omitempty"`
+	// The number of all these prefixes.
+	ScopeSize int32 `protobuf:"varint,22,opt,name=scope_size,json=scopeSize,proto3" json:"scope_size,omitempty"`
+	// When the state was read, by the clock of the answering member. Ages end at this time.
+	Time *timestamppb.Timestamp `protobuf:"bytes,23,opt,name=time,proto3" json:"time,omitempty"`
+	// The keys that are bound to a selected session, without their values.
+	BoundKeys []string `protobuf:"bytes,24,rep,name=bound_keys,json=boundKeys,proto3" json:"bound_keys,omitempty"`
+	// Whether there are further keys.
+	MoreBoundKeys bool `protobuf:"varint,25,opt,name=more_bound_keys,json=moreBoundKeys,proto3" json:"more_bound_keys,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *GetOverviewResponse) Reset() {
 	*x = GetOverviewResponse{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[1]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -190,7 +328,7 @@ func (x *GetOverviewResponse) String() string {
 func (*GetOverviewResponse) ProtoMessage() {}
 
 func (x *GetOverviewResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[1]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -203,7 +341,7 @@ func (x *GetOverviewResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *GetOverviewResponse) GetRevision() int64 {
@@ -339,6 +477,48 @@ func (x *GetOverviewResponse) GetMoreStuckWork() bool {
 	return false
 }
 
+func (x *GetOverviewResponse) GetSelection() *OverviewSelection {
+	if x != nil {
+		return x.Selection
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetScope() []string {
+	if x != nil {
+		return x.Scope
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetScopeSize() int32 {
+	if x != nil {
+		return x.ScopeSize
+	}
+	return 0
+}
+
+func (x *GetOverviewResponse) GetTime() *timestamppb.Timestamp {
+	if x != nil {
+		return x.Time
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetBoundKeys() []string {
+	if x != nil {
+		return x.BoundKeys
+	}
+	return nil
+}
+
+func (x *GetOverviewResponse) GetMoreBoundKeys() bool {
+	if x != nil {
+		return x.MoreBoundKeys
+	}
+	return false
+}
+
 // A request to list stuck work.
 type ListStuckWorkRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -352,7 +532,7 @@ type ListStuckWorkRequest struct {
 
 func (x *ListStuckWorkRequest) Reset() {
 	*x = ListStuckWorkRequest{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -364,7 +544,7 @@ func (x *ListStuckWorkRequest) String() string {
 func (*ListStuckWorkRequest) ProtoMessage() {}
 
 func (x *ListStuckWorkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[2]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -377,7 +557,7 @@ func (x *ListStuckWorkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListStuckWorkRequest.ProtoReflect.Descriptor instead.
 func (*ListStuckWorkRequest) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ListStuckWorkRequest) GetNamespace() string {
@@ -407,7 +587,7 @@ type ListStuckWorkResponse struct {
 
 func (x *ListStuckWorkResponse) Reset() {
 	*x = ListStuckWorkResponse{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -419,7 +599,7 @@ func (x *ListStuckWorkResponse) String() string {
 func (*ListStuckWorkResponse) ProtoMessage() {}
 
 func (x *ListStuckWorkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[3]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -432,7 +612,7 @@ func (x *ListStuckWorkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListStuckWorkResponse.ProtoReflect.Descriptor instead.
 func (*ListStuckWorkResponse) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{3}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ListStuckWorkResponse) GetStuckWork() []*StuckWork {
@@ -474,7 +654,7 @@ type StuckWork struct {
 
 func (x *StuckWork) Reset() {
 	*x = StuckWork{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -486,7 +666,7 @@ func (x *StuckWork) String() string {
 func (*StuckWork) ProtoMessage() {}
 
 func (x *StuckWork) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[4]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -499,7 +679,7 @@ func (x *StuckWork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use StuckWork.ProtoReflect.Descriptor instead.
 func (*StuckWork) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{4}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *StuckWork) GetNamespace() string {
@@ -579,7 +759,7 @@ type GetOverviewResponse_Member struct {
 
 func (x *GetOverviewResponse_Member) Reset() {
 	*x = GetOverviewResponse_Member{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -591,7 +771,7 @@ func (x *GetOverviewResponse_Member) String() string {
 func (*GetOverviewResponse_Member) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Member) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[5]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -604,7 +784,7 @@ func (x *GetOverviewResponse_Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse_Member.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse_Member) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1, 0}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2, 0}
 }
 
 func (x *GetOverviewResponse_Member) GetAddress() string {
@@ -662,7 +842,7 @@ type GetOverviewResponse_Age struct {
 
 func (x *GetOverviewResponse_Age) Reset() {
 	*x = GetOverviewResponse_Age{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -674,7 +854,7 @@ func (x *GetOverviewResponse_Age) String() string {
 func (*GetOverviewResponse_Age) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Age) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -687,7 +867,7 @@ func (x *GetOverviewResponse_Age) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse_Age.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse_Age) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1, 1}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2, 1}
 }
 
 func (x *GetOverviewResponse_Age) GetDuration() *durationpb.Duration {
@@ -719,7 +899,7 @@ type GetOverviewResponse_Grant struct {
 
 func (x *GetOverviewResponse_Grant) Reset() {
 	*x = GetOverviewResponse_Grant{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -731,7 +911,7 @@ func (x *GetOverviewResponse_Grant) String() string {
 func (*GetOverviewResponse_Grant) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Grant) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -744,7 +924,7 @@ func (x *GetOverviewResponse_Grant) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse_Grant.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse_Grant) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1, 2}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2, 2}
 }
 
 func (x *GetOverviewResponse_Grant) GetClaimant() *Claimant {
@@ -777,11 +957,11 @@ type GetOverviewResponse_Entry struct {
 	Mode LockMode `protobuf:"varint,2,opt,name=mode,proto3,enum=synod.coordination.v1.LockMode" json:"mode,omitempty"`
 	// The smallest max_holders of the holders, as in LockHolder; not set for an election.
 	MaxHolders int32 `protobuf:"varint,3,opt,name=max_holders,json=maxHolders,proto3" json:"max_holders,omitempty"`
-	// The first 16 holders, or the leader.
+	// The first 16 holders, or the leader. A selected name has up to 2,000, and those of a selected session are added.
 	Holders []*GetOverviewResponse_Grant `protobuf:"bytes,4,rep,name=holders,proto3" json:"holders,omitempty"`
 	// The number of all holders.
 	HolderCount int32 `protobuf:"varint,5,opt,name=holder_count,json=holderCount,proto3" json:"holder_count,omitempty"`
-	// The first 16 claimants that wait, in order.
+	// The first claimants that wait, in order, with the same limits.
 	Queue []*Claimant `protobuf:"bytes,6,rep,name=queue,proto3" json:"queue,omitempty"`
 	// The number of all claimants that wait.
 	QueueLength   int32 `protobuf:"varint,7,opt,name=queue_length,json=queueLength,proto3" json:"queue_length,omitempty"`
@@ -791,7 +971,7 @@ type GetOverviewResponse_Entry struct {
 
 func (x *GetOverviewResponse_Entry) Reset() {
 	*x = GetOverviewResponse_Entry{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -803,7 +983,7 @@ func (x *GetOverviewResponse_Entry) String() string {
 func (*GetOverviewResponse_Entry) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Entry) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -816,7 +996,7 @@ func (x *GetOverviewResponse_Entry) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse_Entry.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse_Entry) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1, 3}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2, 3}
 }
 
 func (x *GetOverviewResponse_Entry) GetName() string {
@@ -891,7 +1071,7 @@ type GetOverviewResponse_Handover struct {
 
 func (x *GetOverviewResponse_Handover) Reset() {
 	*x = GetOverviewResponse_Handover{}
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -903,7 +1083,7 @@ func (x *GetOverviewResponse_Handover) String() string {
 func (*GetOverviewResponse_Handover) ProtoMessage() {}
 
 func (x *GetOverviewResponse_Handover) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_overview_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -916,7 +1096,7 @@ func (x *GetOverviewResponse_Handover) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GetOverviewResponse_Handover.ProtoReflect.Descriptor instead.
 func (*GetOverviewResponse_Handover) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{1, 4}
+	return file_synod_coordination_v1_overview_service_proto_rawDescGZIP(), []int{2, 4}
 }
 
 func (x *GetOverviewResponse_Handover) GetKind() ClaimKind {
@@ -972,9 +1152,17 @@ var File_synod_coordination_v1_overview_service_proto protoreflect.FileDescripto
 
 const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
-	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\"synod/coordination/v1/common.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\",\n" +
+	",synod/coordination/v1/overview_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\"synod/coordination/v1/common.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a synod/coordination/v1/lock.proto\x1a#synod/coordination/v1/session.proto\"t\n" +
 	"\x12GetOverviewRequest\x12\x16\n" +
-	"\x06prefix\x18\x01 \x01(\tR\x06prefix\"\x85\x10\n" +
+	"\x06prefix\x18\x01 \x01(\tR\x06prefix\x12F\n" +
+	"\tselection\x18\x02 \x01(\v2(.synod.coordination.v1.OverviewSelectionR\tselection\"\xaa\x01\n" +
+	"\x11OverviewSelection\x12\x18\n" +
+	"\x06filter\x18\x01 \x01(\tH\x00R\x06filter\x12\x14\n" +
+	"\x04name\x18\x02 \x01(\tH\x00R\x04name\x12\x1f\n" +
+	"\n" +
+	"session_id\x18\x03 \x01(\x03H\x00R\tsessionId\x129\n" +
+	"\x19prefix_may_omit_namespace\x18\x04 \x01(\bR\x16prefixMayOmitNamespaceB\t\n" +
+	"\asubject\"\xf9\x11\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -998,7 +1186,15 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\x10groups_supported\x18\x11 \x01(\bR\x0fgroupsSupported\x12?\n" +
 	"\n" +
 	"stuck_work\x18\x12 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\x12&\n" +
-	"\x0fmore_stuck_work\x18\x13 \x01(\bR\rmoreStuckWork\x1a\xa8\x01\n" +
+	"\x0fmore_stuck_work\x18\x13 \x01(\bR\rmoreStuckWork\x12F\n" +
+	"\tselection\x18\x14 \x01(\v2(.synod.coordination.v1.OverviewSelectionR\tselection\x12\x14\n" +
+	"\x05scope\x18\x15 \x03(\tR\x05scope\x12\x1d\n" +
+	"\n" +
+	"scope_size\x18\x16 \x01(\x05R\tscopeSize\x12.\n" +
+	"\x04time\x18\x17 \x01(\v2\x1a.google.protobuf.TimestampR\x04time\x12\x1d\n" +
+	"\n" +
+	"bound_keys\x18\x18 \x03(\tR\tboundKeys\x12&\n" +
+	"\x0fmore_bound_keys\x18\x19 \x01(\bR\rmoreBoundKeys\x1a\xa8\x01\n" +
 	"\x06Member\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x14\n" +
 	"\x05voter\x18\x02 \x01(\bR\x05voter\x12\x16\n" +
@@ -1071,62 +1267,66 @@ func file_synod_coordination_v1_overview_service_proto_rawDescGZIP() []byte {
 }
 
 var file_synod_coordination_v1_overview_service_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_synod_coordination_v1_overview_service_proto_msgTypes = make([]protoimpl.MessageInfo, 10)
+var file_synod_coordination_v1_overview_service_proto_msgTypes = make([]protoimpl.MessageInfo, 11)
 var file_synod_coordination_v1_overview_service_proto_goTypes = []any{
 	(StuckWork_Kind)(0),                  // 0: synod.coordination.v1.StuckWork.Kind
 	(*GetOverviewRequest)(nil),           // 1: synod.coordination.v1.GetOverviewRequest
-	(*GetOverviewResponse)(nil),          // 2: synod.coordination.v1.GetOverviewResponse
-	(*ListStuckWorkRequest)(nil),         // 3: synod.coordination.v1.ListStuckWorkRequest
-	(*ListStuckWorkResponse)(nil),        // 4: synod.coordination.v1.ListStuckWorkResponse
-	(*StuckWork)(nil),                    // 5: synod.coordination.v1.StuckWork
-	(*GetOverviewResponse_Member)(nil),   // 6: synod.coordination.v1.GetOverviewResponse.Member
-	(*GetOverviewResponse_Age)(nil),      // 7: synod.coordination.v1.GetOverviewResponse.Age
-	(*GetOverviewResponse_Grant)(nil),    // 8: synod.coordination.v1.GetOverviewResponse.Grant
-	(*GetOverviewResponse_Entry)(nil),    // 9: synod.coordination.v1.GetOverviewResponse.Entry
-	(*GetOverviewResponse_Handover)(nil), // 10: synod.coordination.v1.GetOverviewResponse.Handover
-	(*Session)(nil),                      // 11: synod.coordination.v1.Session
-	(*Job)(nil),                          // 12: synod.coordination.v1.Job
-	(*Group)(nil),                        // 13: synod.coordination.v1.Group
-	(*Claimant)(nil),                     // 14: synod.coordination.v1.Claimant
+	(*OverviewSelection)(nil),            // 2: synod.coordination.v1.OverviewSelection
+	(*GetOverviewResponse)(nil),          // 3: synod.coordination.v1.GetOverviewResponse
+	(*ListStuckWorkRequest)(nil),         // 4: synod.coordination.v1.ListStuckWorkRequest
+	(*ListStuckWorkResponse)(nil),        // 5: synod.coordination.v1.ListStuckWorkResponse
+	(*StuckWork)(nil),                    // 6: synod.coordination.v1.StuckWork
+	(*GetOverviewResponse_Member)(nil),   // 7: synod.coordination.v1.GetOverviewResponse.Member
+	(*GetOverviewResponse_Age)(nil),      // 8: synod.coordination.v1.GetOverviewResponse.Age
+	(*GetOverviewResponse_Grant)(nil),    // 9: synod.coordination.v1.GetOverviewResponse.Grant
+	(*GetOverviewResponse_Entry)(nil),    // 10: synod.coordination.v1.GetOverviewResponse.Entry
+	(*GetOverviewResponse_Handover)(nil), // 11: synod.coordination.v1.GetOverviewResponse.Handover
+	(*Session)(nil),                      // 12: synod.coordination.v1.Session
+	(*Job)(nil),                          // 13: synod.coordination.v1.Job
+	(*Group)(nil),                        // 14: synod.coordination.v1.Group
 	(*timestamppb.Timestamp)(nil),        // 15: google.protobuf.Timestamp
-	(*durationpb.Duration)(nil),          // 16: google.protobuf.Duration
-	(LockMode)(0),                        // 17: synod.coordination.v1.LockMode
-	(ClaimKind)(0),                       // 18: synod.coordination.v1.ClaimKind
-	(Cause)(0),                           // 19: synod.coordination.v1.Cause
+	(*Claimant)(nil),                     // 16: synod.coordination.v1.Claimant
+	(*durationpb.Duration)(nil),          // 17: google.protobuf.Duration
+	(LockMode)(0),                        // 18: synod.coordination.v1.LockMode
+	(ClaimKind)(0),                       // 19: synod.coordination.v1.ClaimKind
+	(Cause)(0),                           // 20: synod.coordination.v1.Cause
 }
 var file_synod_coordination_v1_overview_service_proto_depIdxs = []int32{
-	6,  // 0: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
-	9,  // 1: synod.coordination.v1.GetOverviewResponse.locks:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
-	9,  // 2: synod.coordination.v1.GetOverviewResponse.elections:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
-	11, // 3: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
-	10, // 4: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
-	12, // 5: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
-	13, // 6: synod.coordination.v1.GetOverviewResponse.groups:type_name -> synod.coordination.v1.Group
-	5,  // 7: synod.coordination.v1.GetOverviewResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
-	5,  // 8: synod.coordination.v1.ListStuckWorkResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
-	0,  // 9: synod.coordination.v1.StuckWork.kind:type_name -> synod.coordination.v1.StuckWork.Kind
-	14, // 10: synod.coordination.v1.StuckWork.claimant:type_name -> synod.coordination.v1.Claimant
-	15, // 11: synod.coordination.v1.StuckWork.since:type_name -> google.protobuf.Timestamp
-	16, // 12: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
-	14, // 13: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
-	7,  // 14: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	17, // 15: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
-	8,  // 16: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
-	14, // 17: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
-	18, // 18: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
-	7,  // 19: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
-	14, // 20: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
-	19, // 21: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
-	14, // 22: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
-	1,  // 23: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
-	3,  // 24: synod.coordination.v1.OverviewService.ListStuckWork:input_type -> synod.coordination.v1.ListStuckWorkRequest
-	2,  // 25: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
-	4,  // 26: synod.coordination.v1.OverviewService.ListStuckWork:output_type -> synod.coordination.v1.ListStuckWorkResponse
-	25, // [25:27] is the sub-list for method output_type
-	23, // [23:25] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	2,  // 0: synod.coordination.v1.GetOverviewRequest.selection:type_name -> synod.coordination.v1.OverviewSelection
+	7,  // 1: synod.coordination.v1.GetOverviewResponse.members:type_name -> synod.coordination.v1.GetOverviewResponse.Member
+	10, // 2: synod.coordination.v1.GetOverviewResponse.locks:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
+	10, // 3: synod.coordination.v1.GetOverviewResponse.elections:type_name -> synod.coordination.v1.GetOverviewResponse.Entry
+	12, // 4: synod.coordination.v1.GetOverviewResponse.sessions:type_name -> synod.coordination.v1.Session
+	11, // 5: synod.coordination.v1.GetOverviewResponse.handovers:type_name -> synod.coordination.v1.GetOverviewResponse.Handover
+	13, // 6: synod.coordination.v1.GetOverviewResponse.jobs:type_name -> synod.coordination.v1.Job
+	14, // 7: synod.coordination.v1.GetOverviewResponse.groups:type_name -> synod.coordination.v1.Group
+	6,  // 8: synod.coordination.v1.GetOverviewResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
+	2,  // 9: synod.coordination.v1.GetOverviewResponse.selection:type_name -> synod.coordination.v1.OverviewSelection
+	15, // 10: synod.coordination.v1.GetOverviewResponse.time:type_name -> google.protobuf.Timestamp
+	6,  // 11: synod.coordination.v1.ListStuckWorkResponse.stuck_work:type_name -> synod.coordination.v1.StuckWork
+	0,  // 12: synod.coordination.v1.StuckWork.kind:type_name -> synod.coordination.v1.StuckWork.Kind
+	16, // 13: synod.coordination.v1.StuckWork.claimant:type_name -> synod.coordination.v1.Claimant
+	15, // 14: synod.coordination.v1.StuckWork.since:type_name -> google.protobuf.Timestamp
+	17, // 15: synod.coordination.v1.GetOverviewResponse.Age.duration:type_name -> google.protobuf.Duration
+	16, // 16: synod.coordination.v1.GetOverviewResponse.Grant.claimant:type_name -> synod.coordination.v1.Claimant
+	8,  // 17: synod.coordination.v1.GetOverviewResponse.Grant.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	18, // 18: synod.coordination.v1.GetOverviewResponse.Entry.mode:type_name -> synod.coordination.v1.LockMode
+	9,  // 19: synod.coordination.v1.GetOverviewResponse.Entry.holders:type_name -> synod.coordination.v1.GetOverviewResponse.Grant
+	16, // 20: synod.coordination.v1.GetOverviewResponse.Entry.queue:type_name -> synod.coordination.v1.Claimant
+	19, // 21: synod.coordination.v1.GetOverviewResponse.Handover.kind:type_name -> synod.coordination.v1.ClaimKind
+	8,  // 22: synod.coordination.v1.GetOverviewResponse.Handover.age:type_name -> synod.coordination.v1.GetOverviewResponse.Age
+	16, // 23: synod.coordination.v1.GetOverviewResponse.Handover.previous:type_name -> synod.coordination.v1.Claimant
+	20, // 24: synod.coordination.v1.GetOverviewResponse.Handover.cause:type_name -> synod.coordination.v1.Cause
+	16, // 25: synod.coordination.v1.GetOverviewResponse.Handover.next:type_name -> synod.coordination.v1.Claimant
+	1,  // 26: synod.coordination.v1.OverviewService.GetOverview:input_type -> synod.coordination.v1.GetOverviewRequest
+	4,  // 27: synod.coordination.v1.OverviewService.ListStuckWork:input_type -> synod.coordination.v1.ListStuckWorkRequest
+	3,  // 28: synod.coordination.v1.OverviewService.GetOverview:output_type -> synod.coordination.v1.GetOverviewResponse
+	5,  // 29: synod.coordination.v1.OverviewService.ListStuckWork:output_type -> synod.coordination.v1.ListStuckWorkResponse
+	28, // [28:30] is the sub-list for method output_type
+	26, // [26:28] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_overview_service_proto_init() }
@@ -1139,13 +1339,18 @@ func file_synod_coordination_v1_overview_service_proto_init() {
 	file_synod_coordination_v1_job_proto_init()
 	file_synod_coordination_v1_lock_proto_init()
 	file_synod_coordination_v1_session_proto_init()
+	file_synod_coordination_v1_overview_service_proto_msgTypes[1].OneofWrappers = []any{
+		(*OverviewSelection_Filter)(nil),
+		(*OverviewSelection_Name)(nil),
+		(*OverviewSelection_SessionId)(nil),
+	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_overview_service_proto_rawDesc), len(file_synod_coordination_v1_overview_service_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   10,
+			NumMessages:   11,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

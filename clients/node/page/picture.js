@@ -100,5 +100,5 @@ try {
   if (screenshot) await page.screenshot({ path: screenshot, fullPage: true });
   await page.unrouteAll({ behavior: "wait" });
 } finally {
-  await Promise.all([browser.close(), served.stop(), ...clients.map((each) => each.close())]);
+  await Promise.all([browser.close(), served.stop(), ...clients.map((each) => each.close({ force: true }))]);
 }

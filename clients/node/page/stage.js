@@ -5,6 +5,9 @@ import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { chromium } from "playwright-core";
 
+/** A pattern for a time on the page, without its zone. */
+export const TIME = String.raw`\d+ \w+ \d{4}, \d\d:\d\d:\d\d`;
+
 /** Starts the browser that CHROMIUM names, or else chromium on the PATH. */
 export function startBrowser() {
   const executablePath = process.env.CHROMIUM ||
@@ -36,6 +39,6 @@ export function addNamespaces(page, namespaceOf) {
       ? { ...value, labels: { ...value.labels, "synod.dev/namespace": namespace } }
       : { ...value, kubernetesNamespace: namespace };
   };
-  return page.route("**/overview.json", async (route) =>
+  return page.route("**/overview.json*", async (route) =>
     route.fulfill({ json: JSON.parse(await (await route.fetch()).text(), revive) }));
 }

@@ -402,7 +402,7 @@ public final class GroupViews {
     }
 
     /** The state for people, who would read "failing" as an outage that continues. */
-    private static String shown(Group group, ShardSet set) {
+    static String shown(Group group, ShardSet set) {
         return Diagnosis.recovered(group, set).size() == set.getShardsCount() ? "recovered" : state(set);
     }
 

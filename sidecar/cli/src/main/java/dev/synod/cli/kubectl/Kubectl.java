@@ -192,10 +192,10 @@ record Kubectl(List<String> start) {
             }
         }
 
-        /** Writes an empty line, and returns the next line of the output. */
-        String nextLine() {
+        /** Writes a line, and returns the next line of the output. */
+        String nextLine(String request) {
             return inTime(PATIENCE, () -> {
-                process.getOutputStream().write('\n');
+                process.getOutputStream().write((request + '\n').getBytes(UTF_8));
                 process.getOutputStream().flush();
                 BufferedReader output = process.inputReader(UTF_8);
                 String line = output.readLine();

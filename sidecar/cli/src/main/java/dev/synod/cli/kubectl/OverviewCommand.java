@@ -212,7 +212,7 @@ public abstract class OverviewCommand implements Callable<Integer> {
 
         @Override
         void show(OverviewSource source) throws IOException, InterruptedException {
-            page.serve(source);
+            page.serve(source, true);
         }
     }
 }

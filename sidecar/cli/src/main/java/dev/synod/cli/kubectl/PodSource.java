@@ -6,6 +6,7 @@ import dev.synod.cli.overview.FeedCommand;
 import dev.synod.cli.overview.OverviewSource;
 import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.OverviewSelection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ final class PodSource implements OverviewSource, AutoCloseable {
     private final Sidecars sidecars;
     private final String prefix;
     private Kubectl.@Nullable Run feed;
+    /** Whether the last answer of the feed has shown that it applies selections. */
+    private boolean selects;
     private String pod = "";
     private String avoided = "";
     private long confirmedAtNanos;
@@ -36,10 +39,10 @@ final class PodSource implements OverviewSource, AutoCloseable {
     }
 
     @Override
-    public GetOverviewResponse read() {
+    public GetOverviewResponse read(OverviewSelection selection) {
         if (feed != null && feed.isAlive()) {
             try {
-                return next(feed);
+                return next(feed, selection);
             } catch (CommandException e) {
                 avoided = pod; // connect() reports the problem if it remains
             }
@@ -47,7 +50,7 @@ final class PodSource implements OverviewSource, AutoCloseable {
         close();
         if (failure == null || System.nanoTime() - failedAtNanos > PAUSE.toNanos()) {
             try {
-                return connect();
+                return connect(selection);
             } catch (CommandException e) {
                 failure = e;
                 failedAtNanos = System.nanoTime();
@@ -63,15 +66,16 @@ final class PodSource implements OverviewSource, AutoCloseable {
                 Cluster.SIDECAR), "");
     }
 
-    private GetOverviewResponse connect() {
+    private GetOverviewResponse connect(OverviewSelection selection) {
         List<CommandException> failures = new ArrayList<>();
         for (String candidate : sidecars.candidates(avoided)) {
             pod = candidate;
+            selects = false;
             confirmedAtNanos = System.nanoTime();
             feed = sidecars.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
                     "synodctl", FeedCommand.NAME, "--prefix=" + prefix);
             try {
-                return next(feed);
+                return next(feed, selection);
             } catch (CommandException e) {
                 close();
                 if (e.status() == ExitStatus.DENIED) {
@@ -83,8 +87,14 @@ final class PodSource implements OverviewSource, AutoCloseable {
         throw failures.getFirst();
     }
 
-    private GetOverviewResponse next(Kubectl.Run running) {
-        GetOverviewResponse overview = FeedCommand.decoded(running.nextLine());
+    private GetOverviewResponse next(Kubectl.Run running, OverviewSelection selection) {
+        String request = FeedCommand.encoded(selection);
+        boolean isSent = selects || request.isEmpty();
+        GetOverviewResponse overview = FeedCommand.decoded(running.nextLine(isSent ? request : ""));
+        selects = overview.hasSelection();
+        if (selects && !isSent) {
+            return next(running, selection);
+        }
         if (overview.getConfirmed()) {
             confirmedAtNanos = System.nanoTime();
         } else if (System.nanoTime() - confirmedAtNanos > UNCONFIRMED_MAX.toNanos()) {

@@ -1,5 +1,7 @@
 package dev.synod.cli.overview;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
@@ -8,9 +10,13 @@ import dev.synod.admin.output.Printable;
 import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.SidecarOptions;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.OverviewSelection;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.SynchronousQueue;
@@ -23,10 +29,10 @@ import picocli.CommandLine.Spec;
 
 /**
  * The part of {@code kubectl synod} that runs in a pod. A plugin of any release may call it, so its name, its
- * option and its lines must not change.
+ * option and its lines must not change. A line of its input is empty, or an encoded selection.
  */
 @Command(name = FeedCommand.NAME, hidden = true,
-        description = "Print an encoded overview for each byte of standard input, for kubectl synod.",
+        description = "Print an encoded overview for each line of standard input, for kubectl synod.",
         footer = {"", "Examples:", "  echo | synodctl overview-feed"})
 public final class FeedCommand implements Callable<Integer> {
     /** The name of the command. */
@@ -47,37 +53,53 @@ public final class FeedCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        BlockingQueue<Boolean> requests = new SynchronousQueue<>();
+        BlockingQueue<Optional<String>> requests = new SynchronousQueue<>();
         Thread.ofPlatform().daemon().name("input").start(() -> readRequests(requests));
         try (SidecarConnection sidecar = options.open()) {
             OverviewSource source = OverviewSource.of(sidecar, prefix);
-            while (Boolean.TRUE.equals(requests.poll(IDLE_MAX.toSeconds(), TimeUnit.SECONDS))) {
+            while (true) {
+                Optional<String> request = requests.poll(IDLE_MAX.toSeconds(), TimeUnit.SECONDS);
+                if (request == null || request.isEmpty()) {
+                    break;
+                }
                 if (ContainerMemory.OWN.isShort()) {
                     Output.line(spec, ERROR + MEMORY_IS_SHORT);
                     break;
                 }
-                Output.line(spec, encoded(source));
+                Output.line(spec, answer(source, request.get()));
             }
         }
         return ExitStatus.OK.status();
     }
 
-    private static void readRequests(BlockingQueue<Boolean> requests) {
+    private static void readRequests(BlockingQueue<Optional<String>> requests) {
+        var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try {
             while (true) {
-                requests.put(System.in.read() >= 0);
+                requests.put(Optional.ofNullable(input.readLine()));
             }
         } catch (IOException | InterruptedException e) {
             // No further request arrives, so the command ends after IDLE_MAX.
         }
     }
 
-    private static String encoded(OverviewSource source) {
+    private static String answer(OverviewSource source, String request) {
         try {
-            return Base64.getEncoder().encodeToString(source.read().toByteArray());
+            OverviewSelection selection = OverviewSelection.parseFrom(Base64.getDecoder().decode(request));
+            return Base64.getEncoder().encodeToString(source.read(selection).toByteArray());
+        } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+            return ERROR + "the request to the pod is incomplete or damaged; try again";
         } catch (CommandException e) {
             return ERROR + Printable.line(String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * The line that asks for a selection. Send it only after an answer that has a selection, because release
+     * 0.10.0 answers each byte.
+     */
+    public static String encoded(OverviewSelection selection) {
+        return Base64.getEncoder().encodeToString(selection.toByteArray());
     }
 
     /**

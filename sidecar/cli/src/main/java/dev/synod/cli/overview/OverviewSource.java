@@ -6,16 +6,22 @@ import dev.synod.cli.sidecar.SidecarConnection;
 import dev.synod.cli.sidecar.StuckViews;
 import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.OverviewSelection;
 import io.grpc.StatusRuntimeException;
 
 /** Reads overviews of one cluster, on one thread at a time. */
 public interface OverviewSource {
     /**
-     * Reads the current overview.
+     * Reads the current overview. It has no selection if the sidecar is too old to apply one.
      *
      * @throws CommandException if there is none; a later call may succeed
      */
-    GetOverviewResponse read();
+    GetOverviewResponse read(OverviewSelection selection);
+
+    /** Reads the first items of each list. */
+    default GetOverviewResponse read() {
+        return read(OverviewSelection.getDefaultInstance());
+    }
 
     /** Shows stuck work with commands that reach the same cluster. */
     default StuckViews stuckViews() {
@@ -26,8 +32,8 @@ public interface OverviewSource {
     default OverviewSource with(StuckViews views) {
         return new OverviewSource() {
             @Override
-            public GetOverviewResponse read() {
-                return OverviewSource.this.read();
+            public GetOverviewResponse read(OverviewSelection selection) {
+                return OverviewSource.this.read(selection);
             }
 
             @Override
@@ -39,10 +45,10 @@ public interface OverviewSource {
 
     /** Asks a member or an agent for the names with a prefix. */
     static OverviewSource of(SidecarConnection sidecar, String prefix) {
-        GetOverviewRequest request = GetOverviewRequest.newBuilder().setPrefix(prefix).build();
-        return () -> {
+        return selection -> {
             try {
-                return sidecar.overview().getOverview(request);
+                return sidecar.overview().getOverview(
+                        GetOverviewRequest.newBuilder().setPrefix(prefix).setSelection(selection).build());
             } catch (StatusRuntimeException e) {
                 sidecar.reconnect();
                 CallFailure failure = CallFailure.of(e);

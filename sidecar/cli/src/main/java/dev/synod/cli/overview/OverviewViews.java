@@ -7,6 +7,7 @@ import dev.synod.admin.output.Table;
 import dev.synod.admin.output.Tree;
 import dev.synod.cli.command.Spans;
 import dev.synod.cli.group.GroupViews;
+import dev.synod.cli.group.ShardCauses;
 import dev.synod.cli.job.JobDiagnosis;
 import dev.synod.cli.job.JobViews;
 import dev.synod.cli.sidecar.Claims;
@@ -137,6 +138,8 @@ public final class OverviewViews {
                 .with("clusterName", overview.getClusterName())
                 .with("revision", overview.getRevision())
                 .with("confirmed", overview.getConfirmed())
+                .with("scope", overview.hasTime() ? overview.getScopeList() : null)
+                .with("scopeSize", overview.getScopeSize())
                 .with("members", each(overview.getMembersList(), OverviewViews::member))
                 .with("stuckWork", stuck.trees(overview.getStuckWorkList()))
                 .with("moreStuckWork", overview.getMoreStuckWork())
@@ -146,11 +149,14 @@ public final class OverviewViews {
                 .with("moreElections", overview.getMoreElections())
                 .with("jobs", each(overview.getJobsList(), OverviewViews::jobTree))
                 .with("moreJobs", overview.getMoreJobs())
-                .with("groups", groupTrees(overview.getGroupsList()))
+                .with("groups", each(overview.getGroupsList(),
+                        group -> GroupViews.tree(group, false).with("causes", ShardCauses.trees(group))))
                 .with("moreGroups", overview.getMoreGroups())
                 .with("sessions", each(overview.getSessionsList(), OverviewViews::session))
                 .with("moreSessions", overview.getMoreSessions())
                 .with("sessionsDenied", overview.getSessionsDenied())
+                .with("boundKeys", overview.getBoundKeysList())
+                .with("moreBoundKeys", overview.getMoreBoundKeys())
                 .with("handovers", each(overview.getHandoversList(), OverviewViews::handover));
     }
 

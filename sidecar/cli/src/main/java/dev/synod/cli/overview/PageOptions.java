@@ -22,14 +22,19 @@ public final class PageOptions {
     private int port;
     // spotless:on
 
-    /** Serves the page until the process ends. Fails at once if the first overview cannot be read. */
-    public void serve(OverviewSource source) throws IOException, InterruptedException {
+    /**
+     * Serves the page until the process ends. Fails at once if the first overview cannot be read.
+     *
+     * @param mayOmitNamespace false if the prefix of the source is known to begin with a namespace
+     */
+    public void serve(OverviewSource source, boolean mayOmitNamespace)
+            throws IOException, InterruptedException {
         if (port < 0 || port > PORT_MAX) {
             throw new CommandException(ExitStatus.USAGE,
                     "--port is %s; allowed: 1 to %s, or 0 for a free one".formatted(port, PORT_MAX));
         }
         source.read();
-        try (PageServer server = new PageServer(source, port)) {
+        try (PageServer server = new PageServer(new PageData(source, mayOmitNamespace), port)) {
             Output.line(command, server.address().toString());
             Output.note(command,
                     "Open this address in a browser, and keep it secret. Ctrl-C stops the page.");

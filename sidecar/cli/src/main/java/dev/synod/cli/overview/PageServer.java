@@ -5,9 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.synod.admin.failure.CommandException;
-import dev.synod.admin.output.Format;
-import dev.synod.admin.output.Tree;
 import dev.synod.spec.ClientToken;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,21 +13,17 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the live page and its data on loopback. It asks the cluster only while a browser asks for data.
  * Every user of the machine can reach the port, so all paths begin with a secret.
  */
 final class PageServer implements AutoCloseable {
-    /** All browsers share an overview for this time. */
-    private static final Duration FRESH = Duration.ofMillis(500);
     private static final int THREADS = 8;
     private static final int REDIRECT = 302;
 
@@ -48,12 +41,10 @@ final class PageServer implements AutoCloseable {
             require-trusted-types-for 'script'; trusted-types 'none'""";
 
     private final String prefix = "/" + ClientToken.draw(new SecureRandom()) + "/";
-    private final OverviewSource source;
+    private final PageData data;
     private final HttpServer server;
     private final ExecutorService threads =
             Executors.newFixedThreadPool(THREADS, Thread.ofPlatform().daemon().name("page-", 1).factory());
-    private @Nullable Answer latest;
-    private long latestAtNanos;
 
     @SuppressWarnings("ArrayRecordComponent") // it is never changed or compared
     private record Answer(int status, String type, byte[] body) {
@@ -63,8 +54,8 @@ final class PageServer implements AutoCloseable {
     }
 
     /** Starts to listen on a port, or on a free one for 0. */
-    PageServer(OverviewSource source, int port) throws IOException {
-        this.source = source;
+    PageServer(PageData data, int port) throws IOException {
+        this.data = data;
         server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
         server.setExecutor(threads);
         server.createContext("/", this::serve);
@@ -123,7 +114,8 @@ final class PageServer implements AutoCloseable {
             case "" -> file("page.html", "text/html");
             case "page.css" -> file("page.css", "text/css");
             case "page.js" -> file("page.js", "text/javascript");
-            case "overview.json" -> overview();
+            case "overview.json" -> new Answer(200, "application/json",
+                    data.json(Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), "")));
             default -> Answer.refusal(404, "There is no such page.");
         };
     }
@@ -132,22 +124,6 @@ final class PageServer implements AutoCloseable {
         try (InputStream file = Objects.requireNonNull(PageServer.class.getResourceAsStream(name), name)) {
             return new Answer(200, type, file.readAllBytes());
         }
-    }
-
-    private synchronized Answer overview() {
-        if (latest == null || System.nanoTime() - latestAtNanos > FRESH.toNanos()) {
-            Tree tree;
-            try {
-                tree = new Tree().with("overview",
-                        OverviewViews.tree(source.read(), source.stuckViews()).fields());
-            } catch (CommandException e) {
-                tree = new Tree().with("problem", e.getMessage());
-            }
-            latest = new Answer(200, "application/json",
-                    Format.JSON.ofMany(tree.fields(), String::new).getBytes(UTF_8));
-            latestAtNanos = System.nanoTime();
-        }
-        return latest;
     }
 
     @Override

@@ -35,8 +35,8 @@ public final class UiCommand implements Callable<Integer> {
     // spotless:off
     @Parameters(paramLabel = "PREFIX", arity = "0..1",
             description = """
-                    Show only names that begin with PREFIX. Without --namespace, it begins with the Synod \
-                    namespace.""")
+                    Show only names that begin with PREFIX. Without --namespace, it begins with a Synod \
+                    namespace, or else applies within each one.""")
     private String prefix = "";
     // spotless:on
 
@@ -45,7 +45,7 @@ public final class UiCommand implements Callable<Integer> {
         boolean oneNamespace = spec.commandLine().getParseResult().hasMatchedOption("--namespace");
         String shown = oneNamespace ? ScopedNames.stored(options.namespace(), prefix) : prefix;
         try (SidecarConnection sidecar = options.open()) {
-            page.serve(OverviewSource.of(sidecar, shown).with(StuckViews.of(spec)));
+            page.serve(OverviewSource.of(sidecar, shown).with(StuckViews.of(spec)), !oneNamespace);
         }
         return ExitStatus.OK.status();
     }

@@ -3,7 +3,9 @@ package dev.synod.cli.kubectl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.cli.Run;
+import dev.synod.cli.overview.FeedCommand;
 import dev.synod.coordination.v1.GetOverviewResponse;
+import dev.synod.coordination.v1.OverviewSelection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** {@code kubectl synod} for the administrator of the namespace billing, with a script as kubectl. */
 @Timeout(120)
@@ -29,7 +32,7 @@ final class PluginOfTeamTest {
                 "get coordinationclusters"*) echo '{}' ;;
                 *"get pods"*) cat pods ;;
                 *"exec --stdin full"*) read -r _; echo '!close to its memory limit' ;;
-                *"exec --stdin"*) while read -r _; do cat overview; done ;;
+                *"exec --stdin"*) while read -r line; do echo "[$line]" >>lines; cat overview; done ;;
             esac
             """;
     private static final String BINDING = """
@@ -118,6 +121,25 @@ final class PluginOfTeamTest {
         assertThat(List.of("elections", "jobs", "groups")).allMatch(command -> run(command).status() == 0);
         assertThat(execs()).hasSize(4)
                 .allMatch(it -> it.startsWith("--namespace=billing exec --stdin web-1 "));
+    }
+
+    @Test
+    void aPodGetsAFilterOnlyAfterItHasShownThatItKnowsFilters() throws IOException {
+        var filter = OverviewSelection.newBuilder().setFilter("export").build();
+        Sidecars agents = CommandLine.populateCommand(new ClusterOptions(), "--namespace=billing",
+                "--kubectl=" + folder.resolve("kubectl")).select().sidecars();
+
+        for (var answer : List.of(GetOverviewResponse.newBuilder().setRevision(1),
+                GetOverviewResponse.newBuilder().setSelection(filter))) {
+            write("overview", Base64.getEncoder().encodeToString(answer.build().toByteArray()) + "\n");
+            try (PodSource source = new PodSource(agents, "")) {
+                source.read(filter);
+                source.read(filter);
+            }
+        }
+
+        String sent = "[" + FeedCommand.encoded(filter) + "]";
+        assertThat(Files.readAllLines(folder.resolve("lines"))).containsExactly("[]", "[]", "[]", sent, sent);
     }
 
     @Test

@@ -16,6 +16,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Entry;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.GetOverviewResponse.Member;
 import dev.synod.coordination.v1.Group;
+import dev.synod.coordination.v1.OverviewSelection;
 import dev.synod.coordination.v1.Session;
 import dev.synod.node.AgentNode;
 import dev.synod.node.core.Halt;
@@ -46,18 +47,29 @@ final class OverviewTest {
     /** The first overview that meets a condition. */
     private static GetOverviewResponse read(String endpoint, String prefix,
             Predicate<GetOverviewResponse> condition, String... options) {
+        return read(endpoint, prefix, OverviewSelection.newBuilder(), condition, options);
+    }
+
+    private static GetOverviewResponse read(String endpoint, String prefix,
+            OverviewSelection.Builder selection, Predicate<GetOverviewResponse> condition,
+            String... options) {
         List<String> all = new ArrayList<>(List.of("--endpoint=" + endpoint, "--timeout=60s"));
         all.addAll(List.of(options));
         try (SidecarConnection sidecar =
                 CommandLine.populateCommand(new SidecarOptions(), all.toArray(String[]::new))
                         .open()) {
             return await().atMost(PATIENCE).pollDelay(Duration.ZERO)
-                    .until(OverviewSource.of(sidecar, prefix)::read, condition);
+                    .until(() -> OverviewSource.of(sidecar, prefix).read(selection.build()), condition);
         }
     }
 
     private static GetOverviewResponse read(TestMember member, String prefix, String... options) {
         return read(member.endpoint(), prefix, GetOverviewResponse::getConfirmed, options);
+    }
+
+    private static GetOverviewResponse readSession(TestMember member, long session, String option) {
+        return read(member.endpoint(), "", OverviewSelection.newBuilder().setSessionId(session),
+                GetOverviewResponse::getConfirmed, option);
     }
 
     @Test
@@ -149,6 +161,29 @@ final class OverviewTest {
                 assertThat(seen.getSessionsList()).isEmpty();
                 assertThat(seen.getSessionsDenied()).isTrue();
             }
+            for (var selection : List.of(OverviewSelection.newBuilder().setFilter("a"),
+                    OverviewSelection.newBuilder().setName("default/team/a"))) {
+                GetOverviewResponse seen =
+                        read(member.endpoint(), "", selection, GetOverviewResponse::getConfirmed, team);
+                assertThat(seen.getLocksList()).extracting(Entry::getName).containsExactly("default/team/a");
+                assertThat(seen.getGroupsList()).extracting(Group::getName).containsExactly("default/team/a");
+                assertThat(seen.getSessionsList()).isEmpty();
+                assertThat(seen.toString()).doesNotContain("private", "other");
+            }
+            // A replica has a session of its own, whose number is the beginning of its id.
+            String replica = read(member, "", team).getGroups(0).getReplicas(0).getId();
+            assertThat(readSession(member, Long.parseLong(replica.split("-", -1)[0]), team).getGroupsList())
+                    .extracting(Group::getName).containsExactly("default/team/a");
+            GetOverviewResponse ofSession = readSession(member, admin.session().number(), team);
+            assertThat(ofSession.getLocksList()).extracting(Entry::getName).containsExactly("default/team/a");
+            assertThat(ofSession.getSessionsList()).isEmpty();
+            var inEachNamespace = OverviewSelection.newBuilder().setPrefixMayOmitNamespace(true);
+            assertThat(read(member.endpoint(), "team/", inEachNamespace, _ -> true, all).getScopeList())
+                    .containsExactly("default/team/", "other/team/", "team/");
+            assertThat(read(member.endpoint(), "team/", inEachNamespace, _ -> true, team).getScopeList())
+                    .containsExactly("default/team/");
+            assertThat(read(member.endpoint(), "other/", inEachNamespace, _ -> true, all).getScopeList())
+                    .containsExactly("other/");
             assertThat(read(member, "default/private", team).toString()).doesNotContain("private");
             assertThat(read(member, "", "--token-file=" + cluster.tokenFile("container:blind")).toString())
                     .doesNotContain("team", "private");
@@ -188,6 +223,9 @@ final class OverviewTest {
             assertThat(overview.getGroups(0).getReplicas(0).getShardsCount()).isEqualTo(120);
             assertThat(overview.toString()).doesNotContain("secret", "_synod-group");
             assertThat(overview.getHandoversList()).hasSize(2);
+            assertThat(read("unix://" + folder.resolve("agent"), "",
+                    OverviewSelection.newBuilder().setName("default/job"), _ -> true).getLocksList())
+                    .extracting(Entry::getName).containsExactly("default/job");
         }
         assertThat(halts).isEmpty();
     }
@@ -206,6 +244,9 @@ final class OverviewTest {
             assertThat(overview.getMoreGroups()).isTrue();
             assertThat(overview.getGroupsList()).hasSize(17).extracting(Group::getName).isSorted()
                     .contains("default/quiet/web");
+            assertThat(read(cluster.member(0).endpoint(), "",
+                    OverviewSelection.newBuilder().setFilter("NOISY/9"), _ -> true).getGroupsList())
+                    .extracting(Group::getName).containsExactly("default/noisy/9");
         }
     }
 

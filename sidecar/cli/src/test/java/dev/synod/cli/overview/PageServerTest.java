@@ -3,6 +3,7 @@ package dev.synod.cli.overview;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Timestamp;
 import dev.synod.admin.failure.CommandException;
 import dev.synod.admin.failure.ExitStatus;
 import dev.synod.cli.Run;
@@ -21,11 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 final class PageServerTest {
     private static final OverviewSource ORDERS =
-            () -> GetOverviewResponse.newBuilder().setClusterName("orders").build();
+            _ -> GetOverviewResponse.newBuilder().setClusterName("orders").build();
+
+    private static PageServer serve(OverviewSource source) throws IOException {
+        return new PageServer(new PageData(source, true), 0);
+    }
 
     /** Sends a request whose path is below the secret address of the page. */
     private static String ask(OverviewSource source, String request) throws IOException {
-        try (PageServer server = new PageServer(source, 0)) {
+        try (PageServer server = serve(source)) {
             return send(server, request.replaceFirst("/", server.address().getPath()));
         }
     }
@@ -61,7 +66,7 @@ final class PageServerTest {
 
     @Test
     void aRequestWithoutTheSecretOfThisPageGetsNeitherDataNorTheSecret() throws IOException {
-        try (PageServer server = new PageServer(ORDERS, 0); PageServer other = new PageServer(ORDERS, 0)) {
+        try (PageServer server = serve(ORDERS); PageServer other = serve(ORDERS)) {
             String own = server.address().getPath();
             for (String path : List.of("/", "/overview.json", other.address().getPath() + "overview.json",
                     own.substring(0, own.length() - 2) + "/overview.json")) {
@@ -73,7 +78,7 @@ final class PageServerTest {
 
     @Test
     void theAddressWithoutItsLastSlashLeadsToThePage() throws IOException {
-        try (PageServer server = new PageServer(ORDERS, 0)) {
+        try (PageServer server = serve(ORDERS)) {
             String own = server.address().getPath();
             String cut = own.substring(0, own.length() - 1);
 
@@ -98,12 +103,32 @@ final class PageServerTest {
 
     @Test
     void aFailedReadIsReportedToThePage() throws IOException {
-        OverviewSource failing = () -> {
+        OverviewSource failing = _ -> {
             throw new CommandException(ExitStatus.UNAVAILABLE, "no answer");
         };
 
         assertThat(ask(failing, "GET /overview.json HTTP/1.1;Host: localhost"))
                 .endsWith("{\"problem\":\"no answer\"}\n");
+    }
+
+    @Test
+    void aSidecarThatIgnoresTheFilterIsReportedInsteadOfItsLists() throws IOException {
+        assertThat(ask(ORDERS, "GET /overview.json?filter=a HTTP/1.1;Host: localhost"))
+                .contains("too old to filter").doesNotContain("orders");
+    }
+
+    @Test
+    void aStateThatIsOlderThanTheConfirmedOneHasNoTimeOfConfirmation() {
+        var answer = GetOverviewResponse.newBuilder().setRevision(9).setConfirmed(true)
+                .setTime(Timestamp.newBuilder().setSeconds(7));
+        var data = new PageData(selection -> answer.setSelection(selection).build(), true);
+        assertThat(data.json("")).asString(UTF_8).contains("\"confirmedTime\":7000");
+
+        answer.setConfirmed(false).setTime(Timestamp.newBuilder().setSeconds(80));
+        assertThat(data.json("filter=a")).asString(UTF_8).contains("\"confirmedTime\":7000");
+
+        answer.setRevision(8);
+        assertThat(data.json("filter=b")).asString(UTF_8).contains("\"confirmedTime\":null");
     }
 
     @Test

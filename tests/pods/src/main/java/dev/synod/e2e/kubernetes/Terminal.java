@@ -50,6 +50,15 @@ public final class Terminal implements AutoCloseable {
 
     /** Runs a command line that may fail, and waits for its end. */
     public ProgramResult run(String line) {
+        return ProgramResult.of(shell(line), home);
+    }
+
+    /** Starts a command line that runs until the caller ends it. Its errors go to those of the test. */
+    public Process start(String line) throws IOException {
+        return shell(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    }
+
+    private ProcessBuilder shell(String line) {
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", line).directory(TREE.toFile());
         Map<String, String> environment = shell.environment();
         environment.put("KUBECONFIG", home.resolve("kubeconfig").toString());
@@ -63,7 +72,7 @@ public final class Terminal implements AutoCloseable {
         }
         environment.merge("PATH", TREE.resolve("sidecar/image/target/synod/bin").toString(),
                 (path, first) -> first + File.pathSeparator + path);
-        return ProgramResult.of(shell, home);
+        return shell;
     }
 
     @Override

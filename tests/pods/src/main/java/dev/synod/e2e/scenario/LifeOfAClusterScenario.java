@@ -3,6 +3,7 @@ package dev.synod.e2e.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.synod.crd.CoordinationClusterStatus.Health;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.e2e.judge.Moment;
@@ -10,6 +11,7 @@ import dev.synod.e2e.kubernetes.ClusterUnderTest;
 import dev.synod.e2e.kubernetes.Metrics;
 import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Sidecars;
+import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
 import java.io.IOException;
 import java.time.Duration;
@@ -236,6 +238,30 @@ final class LifeOfAClusterScenario extends Scenario {
             stage().operator().start();
         }
         cluster.awaitReady(3);
+        judge(cluster);
+    }
+
+    @Test
+    @Order(13)
+    @Tag(LONG)
+    void theLivePageKeepsItsAddressAndItsFilterWhenItsMemberIsDeleted() throws IOException {
+        try (Terminal terminal = new Terminal(cluster.namespace()); LivePage page = new LivePage(terminal)) {
+            JsonNode before = page.await("", "the election", it -> it.path("elections").size() == 1);
+            String lost = LivePage.answering(before);
+            long began = System.nanoTime();
+
+            cluster.deletePod(lost, false);
+
+            JsonNode after = page.await("filter=leader", "the election from another member",
+                    it -> !LivePage.answering(it).equals(lost) && it.path("elections").size() == 1);
+            figure("to the page from another member", Duration.ofNanos(System.nanoTime() - began));
+            assertThat(after.path("confirmedTime").asLong()).isEqualTo(after.path("time").asLong());
+            assertThat(after.path("revision").asLong()).isGreaterThan(before.path("revision").asLong());
+            assertThat(page.await("filter=absent", "no match", _ -> true).path("elections").size()).isZero();
+            cluster.awaitReady(3);
+            page.await("", "all members as connected", it -> it.path("members").valueStream()
+                    .filter(member -> member.path("connected").asBoolean()).count() == 3);
+        }
         judge(cluster);
     }
 

@@ -1,6 +1,8 @@
 package dev.synod.node.front.grpc;
 
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.StringValue;
+import com.google.protobuf.util.Timestamps;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.Claimant;
 import dev.synod.coordination.v1.GetOverviewResponse;
@@ -10,6 +12,7 @@ import dev.synod.coordination.v1.GetOverviewResponse.Grant;
 import dev.synod.coordination.v1.GetOverviewResponse.Handover;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.Session;
 import dev.synod.coordination.v1.StuckWork;
 import dev.synod.group.GroupScan;
 import dev.synod.member.Handovers;
@@ -18,10 +21,12 @@ import dev.synod.member.Usage;
 import dev.synod.node.rpc.GroupMessages;
 import dev.synod.paxos.Configuration;
 import dev.synod.paxos.MemberRef;
+import dev.synod.state.Candidate;
 import dev.synod.state.Claim;
 import dev.synod.state.Domain;
 import dev.synod.state.ElectionView;
 import dev.synod.state.GroupNames;
+import dev.synod.state.Holder;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Label;
@@ -29,10 +34,12 @@ import dev.synod.state.Leader;
 import dev.synod.state.LockMode;
 import dev.synod.state.LockView;
 import dev.synod.state.StateMachine;
+import dev.synod.state.Waiter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,12 +48,15 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds one overview of a member, on the event loop. */
 final class Overview {
-    private static final int ITEMS_MAX = 2_000;
+    static final int ITEMS_MAX = 2_000;
     private static final int CLAIMANTS_MAX = 16;
+    private static final int SCOPE_MAX = 16;
     /** Each list gets one or more shares of a response. */
     private static final int SHARE_BYTES = 128 << 10;
     /** A shard needs few bytes, but its lock must be read. */
@@ -54,62 +64,78 @@ final class Overview {
 
     private final Member member;
     private final StateMachine state;
+    private final OverviewSearch search;
     private final List<String> prefixes;
-    private final long nowNanos;
+    private final long nowNanos = System.nanoTime();
+    private final long nowMillis = System.currentTimeMillis();
 
-    /** Shows the stored names that begin with one of {@code prefixes}, which are sorted and disjoint. */
-    Overview(Member member, List<String> prefixes, long nowNanos) {
+    /** Shows the result of a search that is complete. */
+    Overview(Member member, OverviewSearch search) {
         this.member = member;
         this.state = member.state();
-        this.prefixes = prefixes;
-        this.nowNanos = nowNanos;
+        this.search = search;
+        this.prefixes = search.prefixes;
     }
 
     GetOverviewResponse.Builder build(Predicate<UUID> connected, Function<UUID, String> slowness,
             boolean withSessions) {
-        var view = GetOverviewResponse.newBuilder().setRevision(state.revision());
+        var view = GetOverviewResponse.newBuilder().setRevision(state.revision())
+                .setTime(Timestamps.fromMillis(nowMillis))
+                .addAllScope(prefixes.stream().limit(SCOPE_MAX).toList()).setScopeSize(prefixes.size());
         Configuration configuration = member.replica().configuration();
         configuration.voters().forEach(it -> view.addMembers(member(it, connected, slowness).setVoter(true)));
         configuration.observers().forEach(it -> view.addMembers(member(it, connected, slowness)));
-        view.setMoreLocks(fill(names(this::locksOutsideGroups), this::lock, 4 * SHARE_BYTES, view::addLocks));
-        view.setMoreElections(fill(names(state::elections), this::election, SHARE_BYTES, view::addElections));
+        view.setMoreLocks(fill(search.selects() ? search.locks.best() : names(this::locksOutsideGroups),
+                this::lock, 4 * SHARE_BYTES, view::addLocks));
+        view.setMoreElections(fill(search.selects() ? search.elections.best() : names(state::elections),
+                this::election, SHARE_BYTES, view::addElections));
         addJobs(view);
         addGroups(view);
         addStuckWork(view);
+        view.setMoreBoundKeys(fill(search.keys.best(), StringValue::of, SHARE_BYTES,
+                key -> view.addBoundKeys(key.getValue())));
         view.setSessionsDenied(!withSessions);
         if (withSessions) {
-            view.setMoreSessions(fill(state.sessions(), session -> Views.session(session, session.id()),
-                    2 * SHARE_BYTES, view::addSessions));
+            view.setMoreSessions(search.selects()
+                    ? fill(search.sessions.best(), id -> session(state.session(id)), 2 * SHARE_BYTES,
+                            view::addSessions)
+                    : fill(state.sessions(), Overview::session, 2 * SHARE_BYTES, view::addSessions));
         }
-        fill(member.part(Handovers.class).recent().stream()
-                .filter(it -> prefixes.stream().anyMatch(it.name()::startsWith)).toList(),
-                this::handover, SHARE_BYTES, view::addHandovers);
+        fill(member.part(Handovers.class).recent().stream().filter(search::shows).toList(), this::handover,
+                SHARE_BYTES, view::addHandovers);
         return view;
     }
 
     private void addJobs(GetOverviewResponse.Builder view) {
         var stored = new StoredJobs(state);
-        StoredJobs.Turns turns = stored.inTurns(prefixes);
+        Iterator<KeyValue> values = (search.selects()
+                ? search.jobs.best().stream().map(name -> OverviewSearch.job(state, name))
+                        .filter(Objects::nonNull)
+                : Stream.generate(stored.inTurns(prefixes)::next).takeWhile(Objects::nonNull)).iterator();
         List<Job> jobs = new ArrayList<>();
         long bytes = 0;
-        KeyValue value = turns.next();
-        for (int read = 0; value != null && read < ITEMS_MAX; read++, value = turns.next()) {
+        for (int read = 0; values.hasNext() && read < ITEMS_MAX; read++) {
+            KeyValue value = values.next();
             StoredJobs.Entry entry = stored.entry(value);
             Job job = entry == null ? null : StoredJobs.view(entry, entry.name());
             bytes += Math.max(value.value().length(), job == null ? 0 : job.getSerializedSize());
             if (bytes > 2 * SHARE_BYTES) {
+                view.setMoreJobs(true);
                 break;
             }
             if (job != null) {
                 jobs.add(job);
             }
         }
-        jobs.sort(Comparator.comparing(job -> job.getSpec().getName()));
-        view.addAllJobs(jobs).setMoreJobs(value != null);
+        if (!search.selects()) {
+            jobs.sort(Comparator.comparing(job -> job.getSpec().getName()));
+        }
+        view.addAllJobs(jobs).setMoreJobs(view.getMoreJobs() || values.hasNext()
+                || search.jobs.best().size() > ITEMS_MAX);
     }
 
     private void addGroups(GetOverviewResponse.Builder view) {
-        List<String> names = inTurns(names((range, limit) -> {
+        List<String> names = search.selects() ? search.groups.best() : inTurns(names((range, limit) -> {
             var scan = new GroupScan(state, range.from(), "");
             List<String> found =
                     Stream.generate(scan::next).takeWhile(Objects::nonNull).limit(limit).toList();
@@ -135,8 +161,11 @@ final class Overview {
                 groups.add(group.build());
             }
         }
-        groups.sort(Comparator.comparing(Group::getName));
-        view.addAllGroups(groups).setGroupsSupported(true);
+        if (!search.selects()) {
+            groups.sort(Comparator.comparing(Group::getName));
+        }
+        view.addAllGroups(groups).setMoreGroups(view.getMoreGroups() || names.size() > ITEMS_MAX)
+                .setGroupsSupported(true);
     }
 
     private void addStuckWork(GetOverviewResponse.Builder view) {
@@ -147,9 +176,7 @@ final class Overview {
             if (found.size() > ITEMS_MAX) {
                 break;
             }
-            records.of(namespace).stream()
-                    .filter(work -> prefixes.stream().anyMatch(namespace.stored(work.getName())::startsWith))
-                    .forEach(found::add);
+            records.of(namespace).stream().filter(work -> search.shows(state, work)).forEach(found::add);
         }
         view.setMoreStuckWork(fill(found, work -> work, SHARE_BYTES, view::addStuckWork));
     }
@@ -182,18 +209,24 @@ final class Overview {
         return names;
     }
 
-    /** Adds the messages of the first items, and returns whether items were left out. */
-    private static <T, M extends MessageLite> boolean fill(List<T> items, Function<T, M> message,
-            int bytesMax,
-            Consumer<M> add) {
+    /**
+     * Adds the messages of the first items, and returns whether items were left out. The last message may
+     * exceed the limit, so that each one can be seen by its name.
+     *
+     * @param message returns null for an item that has ended since the search
+     */
+    private static <T, M extends MessageLite> boolean fill(List<T> items, Function<T, @Nullable M> message,
+            int bytesMax, Consumer<M> add) {
         long bytes = 0;
         for (T item : items.subList(0, Math.min(items.size(), ITEMS_MAX))) {
-            M next = message.apply(item);
-            bytes += next.getSerializedSize();
             if (bytes > bytesMax) {
                 return true;
             }
-            add.accept(next);
+            M next = message.apply(item);
+            if (next != null) {
+                bytes += next.getSerializedSize();
+                add.accept(next);
+            }
         }
         return items.size() > ITEMS_MAX;
     }
@@ -215,30 +248,48 @@ final class Overview {
                 .setSlowness(slowness.apply(other.uuid()));
     }
 
-    private Entry lock(String name) {
+    private static @Nullable Session session(dev.synod.state.@Nullable Session session) {
+        return session == null ? null : Views.session(session, session.id());
+    }
+
+    private @Nullable Entry lock(String name) {
         LockView lock = state.lock(name);
-        Claim claim = lock.holders().getFirst().claim(); // a lock in use has a holder
+        if (lock.holders().isEmpty()) {
+            return null;
+        }
+        Claim claim = lock.holders().getFirst().claim();
         var view = Entry.newBuilder().setName(name).setMode(Views.mode(claim.mode()))
                 .setMaxHolders(claim.mode() == LockMode.PERMIT ? state.permits(name) : claim.holdersMax())
                 .setHolderCount(lock.holders().size()).setQueueLength(lock.queue().size());
-        first(lock.holders()).forEach(it -> view.addHolders(grant(it.claimant(), it.token())));
-        first(lock.queue()).forEach(it -> view.addQueue(claimant(state, it.claimant())));
+        fill(shown(lock.holders(), Holder::claimant), it -> grant(it.claimant(), it.token()).build(),
+                SHARE_BYTES, view::addHolders);
+        fill(shown(lock.queue(), Waiter::claimant), it -> claimant(state, it.claimant()).build(), SHARE_BYTES,
+                view::addQueue);
         return view.build();
     }
 
-    private Entry election(String name) {
+    private @Nullable Entry election(String name) {
         ElectionView election = state.election(name);
-        var view = Entry.newBuilder().setName(name).setQueueLength(election.candidates().size());
         Leader leader = election.leader();
-        if (leader != null) {
-            view.setHolderCount(1).addHolders(grant(leader.claimant(), leader.token()));
+        if (leader == null) {
+            return null;
         }
-        first(election.candidates()).forEach(it -> view.addQueue(claimant(state, it.claimant())));
+        var view = Entry.newBuilder().setName(name).setQueueLength(election.candidates().size())
+                .setHolderCount(1).addHolders(grant(leader.claimant(), leader.token()));
+        fill(shown(election.candidates(), Candidate::claimant), it -> claimant(state, it.claimant()).build(),
+                SHARE_BYTES, view::addQueue);
         return view.build();
     }
 
-    private static <T> List<T> first(List<T> claimants) {
-        return claimants.subList(0, Math.min(claimants.size(), CLAIMANTS_MAX));
+    /** All claims on a selected name; otherwise the first ones, and those of a selected session. */
+    private <T> List<T> shown(List<T> claims, Function<T, dev.synod.state.Claimant> claimant) {
+        long session = search.selection.getSessionId();
+        int read = session == 0 ? Math.min(claims.size(), CLAIMANTS_MAX) : claims.size();
+        return search.selection.hasName()
+                ? claims
+                : IntStream.range(0, read)
+                        .filter(i -> i < CLAIMANTS_MAX || claimant.apply(claims.get(i)).session() == session)
+                        .mapToObj(claims::get).toList();
     }
 
     private Grant.Builder grant(dev.synod.state.Claimant claimant, long token) {

@@ -5,6 +5,7 @@ import dev.synod.coordination.v1.GetOverviewRequest;
 import dev.synod.coordination.v1.GetOverviewResponse;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
 import dev.synod.coordination.v1.ListStuckWorkResponse;
+import dev.synod.coordination.v1.OverviewSelection;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.StuckWork;
 import dev.synod.member.Answer;
@@ -18,11 +19,15 @@ import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.Callers;
 import dev.synod.node.rpc.Errors;
 import dev.synod.state.KeyRange;
+import dev.synod.state.StateMachine;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -55,11 +60,27 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
             String prefix = stored.isEmpty() ? "" : fields.name("prefix", stored);
             fields.check();
             Duration timeout = Collections.min(List.of(CONFIRMATION_MAX, calls.timeout().dividedBy(2)));
+            OverviewSelection selection = request.getSelection();
+            boolean mayOmitNamespace = selection.getPrefixMayOmitNamespace() && !ScopedNames.isScoped(given);
+            Executor turn = fields.turn();
             return coordinator.read(Consistency.linearizable(), timeout, state -> true)
                     .exceptionally(failure -> false)
-                    .thenCompose(confirmed -> coordinator.read(Consistency.stale(), timeout, fields.turn(),
-                            state -> overview(rights, prefix).setConfirmed(confirmed).build()));
+                    .thenCompose(confirmed -> coordinator
+                            .read(Consistency.stale(), timeout, turn, state -> new OverviewSearch(state,
+                                    scope(state, rights, prefix, mayOmitNamespace), selection))
+                            .thenCompose(search -> finish(search, rights, timeout, turn))
+                            .thenApply(view -> (request.hasSelection() ? view.setSelection(selection) : view)
+                                    .setConfirmed(confirmed).build()));
         });
+    }
+
+    /** Takes turns until the search is complete. */
+    private CompletableFuture<GetOverviewResponse.Builder> finish(OverviewSearch search, Rights rights,
+            Duration timeout, Executor turn) {
+        return coordinator.<Optional<GetOverviewResponse.Builder>>read(Consistency.stale(), timeout, turn,
+                state -> search.advance(state) ? Optional.of(overview(rights, search)) : Optional.empty())
+                .thenCompose(view -> view.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> finish(search, rights, timeout, turn)));
     }
 
     @Override
@@ -83,20 +104,40 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
                 .build();
     }
 
-    private GetOverviewResponse.Builder overview(Rights rights, String prefix) {
+    private GetOverviewResponse.Builder overview(Rights rights, OverviewSearch search) {
         Member member = coordinator.member();
         if (member == null) {
             throw Errors.failed(new Answer.Failed(Failure.UNAVAILABLE, false, null, 0));
         }
-        Stream<String> namespaces = rights.allowAllButTeams()
-                ? Stream.concat(member.state().namespaceNames().stream(), Stream.of(Namespace.DEFAULT.name()))
-                : Stream.empty();
-        // The prefixes of the rights are sorted, and none begins with another.
-        List<String> readable = rights.prefixes(Verb.READ, namespaces).stream()
-                .filter(allowed -> allowed.startsWith(prefix) || prefix.startsWith(allowed))
-                .map(allowed -> allowed.length() > prefix.length() ? allowed : prefix).toList();
-        return new Overview(member, readable, System.nanoTime())
+        return new Overview(member, search)
                 .build(connected, slowness, rights.prefixes(Verb.ADMINISTER).contains(""))
                 .setClusterName(settings.clusterName());
+    }
+
+    /** The prefixes of the names that the client asks for and may read, sorted and disjoint. */
+    private static List<String> scope(StateMachine state, Rights rights, String prefix,
+            boolean mayOmitNamespace) {
+        List<String> existing = state.namespaceNames();
+        List<String> readable = rights.prefixes(Verb.READ, rights.allowAllButTeams()
+                ? Stream.concat(existing.stream(), Stream.of(Namespace.DEFAULT.name()))
+                : Stream.empty());
+        List<String> scope = within(readable, prefix).toList();
+        if (!mayOmitNamespace || prefix.isEmpty()) {
+            return scope;
+        }
+        // Only readable namespaces count, or the scope would show which others exist.
+        List<String> namespaces = existing.stream().map(name -> name + '/')
+                .filter(namespace -> within(readable, namespace).findAny().isPresent()).toList();
+        return within(namespaces, prefix).findAny().isPresent()
+                ? scope
+                : Stream.concat(scope.stream(),
+                        namespaces.stream().flatMap(namespace -> within(readable, namespace + prefix)))
+                        .sorted().toList();
+    }
+
+    /** The parts of these prefixes that are within another one. */
+    private static Stream<String> within(List<String> prefixes, String other) {
+        return prefixes.stream().filter(prefix -> prefix.startsWith(other) || other.startsWith(prefix))
+                .map(prefix -> prefix.length() > other.length() ? prefix : other);
     }
 }
