@@ -66,6 +66,12 @@ public final class ConnectionLimit {
         public void leave() {
             taken.remove(this);
         }
+
+        /** Takes a place after {@link #leave}, as a new connection does. Returns false if there is none. */
+        public boolean takeAgain() {
+            served = false;
+            return taken.contains(this) || enter(this);
+        }
     }
 
     /**
@@ -73,13 +79,19 @@ public final class ConnectionLimit {
      */
     public @Nullable Place take(Channel channel) {
         Place place = new Place(channel);
-        if (count(place.address) >= mostOfOneAddress && !free(place.address)
-                || taken.size() >= most && !free(heaviest())) {
+        if (!enter(place)) {
             return null;
         }
-        taken.add(place);
         channel.closeFuture().addListener(closed -> taken.remove(place));
         return place;
+    }
+
+    private boolean enter(Place place) {
+        if (count(place.address) >= mostOfOneAddress && !free(place.address)
+                || taken.size() >= most && !free(heaviest())) {
+            return false;
+        }
+        return taken.add(place);
     }
 
     private int count(@Nullable InetAddress address) {

@@ -204,14 +204,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
         Route route = Route.of(asked);
         if (asked.method().equals("GET") && waiting.isEmpty() && large == null) {
-            if (route == Route.WATCH || route == Route.CHANGES || route == Route.OBSERVE
-                    || route == Route.OBSERVE_GROUP) {
+            if (route != null && route.isWatch()) {
                 return handOver(context,
                         new WatchConnection(streams, context.channel(), asked, resumes, share));
             }
             if (route == Route.HOLD
                     && request.headers().contains(HttpHeaderNames.UPGRADE, HoldConnection.PROTOCOL, true)) {
                 return handOver(context, new HoldConnection(streams, context.channel(), asked, share));
+            }
+            if (route == Route.WATCHES && request.headers().contains(HttpHeaderNames.UPGRADE,
+                    SharedWatchConnection.PROTOCOL, true)) {
+                HttpReply refusal = routes.refusal(asked, "GET /v1/watches");
+                return refusal != null
+                        ? Routes.now(refusal)
+                        : handOver(context, new SharedWatchConnection(streams, context.channel(), asked,
+                                resumes, share, place));
             }
         }
         return routes.answer(asked);

@@ -27,8 +27,14 @@ enum Route {
     OBSERVE,
     /** {@code /v1/observe-group/{name}}, a stream. */
     OBSERVE_GROUP,
+    /** {@code /v1/watches}, a stream with many of the last four. */
+    WATCHES,
     /** {@code /v1/{Service}/{Method}}: all unary methods. */
     METHOD;
+
+    boolean isWatch() {
+        return this == WATCH || this == CHANGES || this == OBSERVE || this == OBSERVE_GROUP;
+    }
 
     /** The parameters that a request for this route may have. */
     List<String> parameters(HttpCall request) {
@@ -41,7 +47,7 @@ enum Route {
                     : List.of("namespace", "if_mod_revision");
             case CHANGES -> List.of("namespace", "start_revision");
             case WATCH, OBSERVE, OBSERVE_GROUP -> List.of("namespace");
-            case STATUS, HOLD, METHOD -> List.of();
+            case STATUS, HOLD, WATCHES, METHOD -> List.of();
         };
     }
 

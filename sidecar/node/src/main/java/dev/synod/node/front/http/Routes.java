@@ -38,6 +38,7 @@ import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the HTTP API does for a method and a path. Each becomes one unary call of the native API:
@@ -84,6 +85,9 @@ final class Routes {
             case OBSERVE -> noStream(request, "/v1/observe is a stream: send no further request behind it");
             case OBSERVE_GROUP ->
                     noStream(request, "/v1/observe-group is a stream: send no further request behind it");
+            case WATCHES -> noStream(request, """
+                    /v1/watches is a stream: send the headers "Connection: Upgrade" and \
+                    "Upgrade: synod-watches", and wait for the response""");
             case METHOD -> parts == 3 ? method(request) : now(nowhere());
         };
     }
@@ -320,15 +324,22 @@ final class Routes {
         json.putBase64("valueBase64", bytes.toByteArray());
     }
 
+    /** The error if the client of a request without a call is not known; otherwise null. */
+    @Nullable
+    HttpReply refusal(HttpCall request, String action) {
+        StatusRuntimeException refusal = api.refusal(headers(request), action);
+        return refusal == null ? null : HttpErrors.of(refusal);
+    }
+
     // Status.
 
     private CompletableFuture<HttpReply> status(HttpCall request) {
         if (!request.method().equals("GET")) {
             return notAllowed(request, "GET");
         }
-        StatusRuntimeException refusal = api.refusal(headers(request), "GET /v1/status");
+        HttpReply refusal = refusal(request, "GET /v1/status");
         if (refusal != null) {
-            return now(HttpErrors.of(refusal));
+            return now(refusal);
         }
         return reply(api.status(), status -> new HttpReply(200, new Json()
                 .put("role", status.role())

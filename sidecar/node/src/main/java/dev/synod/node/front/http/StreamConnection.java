@@ -8,8 +8,14 @@ import io.grpc.ServerTransportFilter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * with limits of its own, and is closed when the stream ends.
  */
 abstract sealed class StreamConnection extends ChannelInboundHandlerAdapter
-        permits HoldConnection, WatchConnection {
+        permits HoldConnection, WatchConnection, SharedWatchConnection {
     final Channel channel;
     final LocalClient client;
 
@@ -35,6 +41,16 @@ abstract sealed class StreamConnection extends ChannelInboundHandlerAdapter
 
     /** Starts the stream, after this handler has replaced that of the requests. */
     abstract void begin();
+
+    /** Answers the request with an upgrade. From then on, the connection carries plain bytes. */
+    void upgrade(String protocol) {
+        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1,
+                HttpResponseStatus.SWITCHING_PROTOCOLS);
+        response.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
+                .set(HttpHeaderNames.UPGRADE, protocol);
+        channel.writeAndFlush(response);
+        channel.pipeline().remove(HttpServerCodec.class);
+    }
 
     /** Answers the request with an error instead of a stream. */
     void refuse(HttpReply error) {

@@ -1,13 +1,19 @@
 package dev.synod.node.front.http;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.node.access.Access;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.rpc.ApiSettings;
 import io.grpc.MethodDescriptor;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,6 +44,7 @@ class HttpAccessTest {
             Route.OBSERVE, List.of("GET /v1/observe/x 403"),
             Route.OBSERVE_GROUP, List.of("GET /v1/observe-group/x 403"),
             Route.HOLD, List.of(), // needs an upgrade; HoldTest checks its tokens and rights
+            Route.WATCHES, List.of(), // needs an upgrade; see below
             Route.STATUS, List.of("GET /v1/status 200"));
 
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -85,6 +92,46 @@ class HttpAccessTest {
                 assertThat(status(parts[0], parts[1], "of-app")).as(row)
                         .isEqualTo(Integer.parseInt(parts[2]));
             }
+        }
+    }
+
+    @Test
+    void watchesThatShareAConnectionNeedATokenAndEachHasItsOwnError() throws Exception {
+        try (var stranger = new Socket(InetAddress.getLoopbackAddress(), port);
+                var known = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            assertThat(upgrade(stranger, "of-nobody").readLine()).contains("401");
+            BufferedReader answers = upgrade(known, "of-app");
+            assertThat(answers.lines().takeWhile(line -> !line.isEmpty()).toList()).first().asString()
+                    .contains("101");
+
+            known.getOutputStream()
+                    .write("1 /v1/watch/x\n9\n2 /v1/values/x\n3 /v1/watch/%\n".getBytes(US_ASCII));
+
+            assertThat(answers.readLine()).startsWith("1 {").contains("PERMISSION_DENIED");
+            assertThat(answers.readLine()).startsWith("2 {").contains("the path is no watch");
+            assertThat(answers.readLine()).startsWith("3 {").contains("invalid encoding");
+            known.getOutputStream().write("4 /".repeat(1_000).getBytes(US_ASCII));
+            assertThat(hasEnded(answers)).isTrue();
+        }
+    }
+
+    private static BufferedReader upgrade(Socket socket, String token) throws IOException {
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream().write("""
+                GET /v1/watches HTTP/1.1\r
+                Connection: Upgrade\r
+                Upgrade: synod-watches\r
+                Authorization: Bearer %s\r
+                \r
+                """.formatted(token).getBytes(US_ASCII));
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+    }
+
+    private static boolean hasEnded(BufferedReader answers) throws IOException {
+        try {
+            return answers.readLine() == null;
+        } catch (SocketException reset) {
+            return true;
         }
     }
 
