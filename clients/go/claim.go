@@ -87,9 +87,6 @@ func (c *Client) hold(ctx context.Context, request *pb.HoldRequest_Hold, options
 	defer cancel()
 	wasBusy, mayBeStored := false, false
 	attempt := func(token string) (err error) {
-		if r, ok := ctx.Value(registrationKey{}).(*Registration); ok {
-			defer func() { r.noteRefusal(err) }()
-		}
 		s, err := c.open(ctx, token)
 		if err != nil {
 			return err
@@ -148,11 +145,6 @@ func (c *Client) whyNoTurn(ctx context.Context, name string, wait time.Duration)
 // it waits for the sidecar's answer, even if the context has ended.
 func (s *session) awaitGrant(ctx context.Context, request *pb.HoldRequest_Hold) (_ *Hold, err error) {
 	h := newHold(ctx, s, request)
-	if h.registration != nil {
-		if err := h.registration.admit(ctx, h, request.BearerToken); err != nil {
-			return nil, err
-		}
-	}
 	if s.locked(func() { err = s.claim(h, request) }); err != nil {
 		return nil, err
 	}

@@ -73,6 +73,9 @@ func (s *session) shutDown() {
 		}
 	}
 	s.signalAll(closed())
+	for _, q := range s.registrations {
+		q.drop()
+	}
 	for _, h := range s.holds {
 		if h.ofCandidate {
 			s.dropAfterWork(h)

@@ -37,7 +37,6 @@ type Hold struct {
 	gone    chan struct{} // closed when the sidecar has ended it
 
 	finishWithin time.Duration // of a job
-	registration *Registration // of a key; may be nil
 	writes       writes
 
 	// These need the mutex of the session. The token and the name do not change after the hold is handed out.
@@ -69,7 +68,6 @@ func newHold(ctx context.Context, s *session, request *pb.HoldRequest_Hold) *Hol
 	h.isJob, h.outcome = request.GetJob() != nil, pb.JobOutcome_JOB_OUTCOME_NOT_STARTED
 	h.isShard, h.isKey, h.isPlace = request.GetShardOf() != "", request.GetKey() != "", request.GetGroup() != nil
 	h.finishWithin = request.GetJob().GetFinishWithin().AsDuration()
-	h.registration, _ = ctx.Value(registrationKey{}).(*Registration)
 	h.ctx, h.cancel = context.WithCancelCause(withWritesOf(context.WithoutCancel(ctx), h))
 	return h
 }
@@ -166,12 +164,7 @@ func (h *Hold) forgetChecks() {
 	})
 }
 
-func (h *Hold) awaitConfirmation() {
-	s := h.session
-	var guaranteed time.Duration
-	s.locked(func() { guaranteed = s.guaranteedFor() })
-	h.awaitEnd(min(guaranteed, s.client.callLimit(), patience))
-}
+func (h *Hold) awaitConfirmation() { h.session.awaitConfirmation(h.gone) }
 
 // awaitDrop reports whether the work of the hold has ended in time.
 func (h *Hold) awaitDrop(limit time.Time) bool {
@@ -182,14 +175,7 @@ func (h *Hold) awaitDrop(limit time.Time) bool {
 	return h.isDropped()
 }
 
-// awaitEnd waits until the sidecar has ended the hold, its session is over, or the limit has passed.
-func (h *Hold) awaitEnd(limit time.Duration) {
-	select {
-	case <-h.gone:
-	case <-h.session.life.Done():
-	case <-time.After(limit):
-	}
-}
+func (h *Hold) awaitEnd(limit time.Duration) { h.session.awaitEnd(h.gone, limit) }
 
 // signal cancels all contexts of the hold before it returns. The first cause stays. It needs the mutex.
 func (h *Hold) signal(cause error) {

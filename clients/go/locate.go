@@ -53,7 +53,7 @@ type search struct {
 // owner, which is never this process. It needs neither a join nor [Shards], and all calls share one watch.
 //
 // The wait lasts until the deadline of the context, or for the [Timeout] if it has none. The error then is
-// [ErrLocateTimeout], with the Reason NO_OWNER, NO_QUORUM or NOT_LOCAL.
+// [ErrLocateTimeout], with the Reason NO_OWNER, NO_QUORUM or NOT_LOCAL, or that of a limit, such as CONNECTION_LIMIT.
 func (g *Group) Locate(ctx context.Context, key string, options ...LocateOption) (Location, error) {
 	s, c := search{key: key}, g.client
 	if err := applyOptions(options, &s, "an option of Locate"); err != nil {
@@ -184,7 +184,7 @@ func (l *locator) timeout(s search) *Error {
 	case s.localOnly:
 		reason, why = "NOT_LOCAL", "its shard does not run in this process; let the sender locate it again"
 	case l.obstacle != nil:
-		reason, why = "NO_QUORUM", "no quorum has confirmed the owners: "+l.obstacle.Message
+		reason, why = l.whyUnknown(), "the owners are not known: "+l.obstacle.Message
 	case l.view == nil:
 		reason, why = "NO_QUORUM", "no quorum has confirmed the owners; wait longer, and check the sidecar"
 	case !slices.ContainsFunc(l.view.Replicas, func(r Replica) bool { return r.ShardCount != 0 && !r.Leaving }):
@@ -196,6 +196,14 @@ func (l *locator) timeout(s search) *Error {
 	}
 	return &Error{Code: codes.DeadlineExceeded, Reason: reason, cause: errors.Join(ErrLocateTimeout, context.DeadlineExceeded),
 		Message: fmt.Sprintf("the key was not located in the group %s in time: %s", l.name, why)}
+}
+
+// whyUnknown blames the quorum only if the sidecar has named no other cause, such as a limit. It needs the mutex.
+func (l *locator) whyUnknown() string {
+	if why := l.obstacle; why != nil && why.Code != codes.Unavailable && why.Code != codes.DeadlineExceeded {
+		return why.Reason
+	}
+	return "NO_QUORUM"
 }
 
 func (l *locator) watch() {
@@ -249,8 +257,8 @@ func (l *locator) show(view *GroupView) {
 	why := &Error{Code: codes.Aborted, Reason: "MOVED", cause: ErrShardMoved,
 		Message: "a shard of the group " + l.name + " has left its owner; locate the key again"}
 	if view == nil {
-		why = &Error{Code: codes.Unavailable, Reason: "NO_QUORUM",
-			Message: "no quorum has confirmed the owners in the group " + l.name + " in time; locate the key again"}
+		why = &Error{Code: codes.Unavailable, Reason: l.whyUnknown(),
+			Message: "the owners in the group " + l.name + " were not confirmed in time; locate the key again"}
 	}
 	for number, given := range l.given {
 		if view != nil && view.Shards == l.view.Shards {

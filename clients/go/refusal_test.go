@@ -35,10 +35,12 @@ func (fullSidecar) Hold(stream pb.HoldService_HoldServer) error {
 			pong := &pb.HoldResponse_Pong{Sequence: request.GetPing().Sequence, GuaranteedFor: durationpb.New(time.Hour)}
 			response.Message = &pb.HoldResponse_Pong_{Pong: pong}
 		case id == 1:
-			response.Message = &pb.HoldResponse_Granted_{Granted: &pb.HoldResponse_Granted{Id: id, FencingToken: 1}}
+			response.Message = &pb.HoldResponse_Registered_{Registered: &pb.HoldResponse_Registered{Id: 1, Version: 1}}
+		case request.GetSet() != nil:
+			refusal := &pb.HoldResponse_Ended{Reason: "OVERLOADED", Code: "RESOURCE_EXHAUSTED"}
+			response.Message = &pb.HoldResponse_Registered_{Registered: &pb.HoldResponse_Registered{Id: 1, Version: 1, Error: refusal}}
 		default:
-			ended := &pb.HoldResponse_Ended{Id: id + request.GetDrop().GetId(), Reason: "OVERLOADED", Code: "RESOURCE_EXHAUSTED"}
-			response.Message = &pb.HoldResponse_Ended_{Ended: ended}
+			response.Message = &pb.HoldResponse_Ended_{Ended: &pb.HoldResponse_Ended{Id: request.GetDrop().GetId()}}
 		}
 		if err := stream.Send(response); err != nil {
 			return err

@@ -2,13 +2,13 @@ package synod
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
+	"strings"
 	"sync"
-	"time"
+	"unicode/utf8"
 
 	"google.golang.org/grpc/codes"
 
@@ -17,68 +17,82 @@ import (
 
 const (
 	boundValueBytesMax = 4096
-	// registrationDelay is the pause after a refusal, and between the reads of a key that somebody else has.
-	registrationDelay = time.Second
-	ownSessionsMax    = 64
+	// registeredSessionsMax limits the sessions that one registration keeps open. Earlier ones have probably expired.
+	registeredSessionsMax = 8
 )
 
-// Registration keeps a key bound to the session of its client, and binds it again after each loss.
+// Registration is a key that the sidecar keeps bound to the session of its client. The client asks for it again in
+// each new session.
 //
-// If another process binds the same key, the registration stands by until the key is free again.
+// If another process registers the same key, the registration stands by until the key is free again.
 type Registration struct {
-	client *Client
-	key    string
-	life   context.Context
-	stop   context.CancelCauseFunc
-	done   chan struct{}
+	client     *Client
+	key        string
+	whileReady bool
+	life       context.Context
+	stop       context.CancelCauseFunc
 
-	// claims has the last claim in each session to which the key may be bound. The end of such a session would delete
-	// the key, so it is kept until the key is bound elsewhere. Only keep uses these fields.
-	claims   map[*session]*Hold
-	logged   string // the reason of the last refusal
-	hasBound bool   // at any time
-	// ownSessions has the number and the key of each of the last sessions in which it has tried to bind the key.
-	ownSessions [][2]int64
-
-	mu        sync.Mutex
-	data      []byte
-	next      *binding           // the next attempt, which stores data
-	wake      context.CancelFunc // starts it
-	hold      *Hold              // the last one that was granted, or nil
-	replacing bool               // whether the current attempt began while that hold was valid
-	standsBy  bool
-	refusal   *Error // why the current attempt has not succeeded yet, or nil
+	mu      sync.Mutex // is locked after that of a session
+	data    []byte
+	version int64 // of data
+	// requests has one for each session that may have the key. The end of such a session would delete the key, so it
+	// stays open until the next one has answered.
+	requests []*registrationRequest
+	answered int64  // the latest version that has an answer
+	refusal  *Error // that answer
+	obstacle *Error // why the latest attempt has failed
+	changed  chan struct{}
 }
 
-// binding is one attempt to bind the key.
-type binding struct {
-	done chan struct{}
-	err  error
+// registrationRequest is the hold of a registration in one session.
+type registrationRequest struct {
+	*Registration
+	session    *session
+	id         int64
+	sessionIDs []int64
+	gone       chan struct{} // closed when the sidecar has ended it, or the session is lost
+	isStored   bool          // needs the mutex of the registration, like the next one
+	lacksKey   bool          // the sidecar has answered, and not stored the key
 }
 
-// registrationKey finds the registration in the context of its holds.
-type registrationKey struct{}
-
-// Register binds a key as [Client.Bind] does, and keeps it bound until the registration or the client is closed,
-// which deletes it. An outage of the whole cluster does not delete it. The context only limits this call.
+// Register stores a key that lasts until the registration or the client is closed, or the process dies. An outage of
+// the whole cluster does not delete it. The context only limits this call.
 func (c *Client) Register(ctx context.Context, key string, data []byte) (*Registration, error) {
+	return c.register(ctx, key, data, false)
+}
+
+// RegisterWhileReady is [Client.Register] for a server. The key exists only while the pod is ready, and the call does
+// not wait for that. The registration is closed when the context ends, so pass the one that ends at SIGTERM.
+func (c *Client) RegisterWhileReady(ctx context.Context, key string, data []byte) (*Registration, error) {
+	r, err := c.register(ctx, key, data, true)
+	if err == nil {
+		cancel := context.AfterFunc(ctx, func() { _ = r.Close() })
+		context.AfterFunc(r.life, func() { cancel() })
+	}
+	return r, err
+}
+
+func (c *Client) register(ctx context.Context, key string, data []byte, whileReady bool) (*Registration, error) {
 	if err := checkBoundSize(data); err != nil {
 		return nil, err
 	}
-	if ctx.Err() != nil {
-		return nil, c.failure(ctx, ctx.Err())
+	if !utf8.ValidString(key) || len(key) > 1<<20 { // gRPC would end the whole stream
+		return nil, invalid("the key is invalid; use at most 256 characters of [A-Za-z0-9._/-]")
 	}
-	first := &binding{done: make(chan struct{})}
-	r := &Registration{client: c, key: key, done: make(chan struct{}), claims: map[*session]*Hold{},
-		data: bytes.Clone(data), next: first}
-	r.life, r.stop = c.bound(context.WithValue(context.Background(), registrationKey{}, r))
+	if err := c.awaitAgent(ctx); err != nil {
+		return nil, err
+	}
+	r := &Registration{client: c, key: key, whileReady: whileReady, data: bytes.Clone(data), version: 1,
+		changed: make(chan struct{})}
+	r.life, r.stop = c.bound(context.Background())
+	ctx, cancel := c.limited(ctx, unlimited)
+	defer cancel()
 	err := counted(ctx, func() error {
-		isUninterrupted := context.AfterFunc(ctx, func() { r.stop(c.failure(ctx, ctx.Err())) })
-		go r.keep()
-		if <-first.done; !isUninterrupted() && first.err == nil {
-			return c.failure(ctx, ctx.Err()).withMaybeApplied(true)
+		err := c.retry(ctx, unlimited, func(token string) error { return r.attempt(ctx, token) })
+		if err == nil {
+			return nil
 		}
-		return first.err
+		return c.failure(ctx, err).withMaybeApplied(len(r.leave()) > 0)
 	})
 	if err != nil {
 		return nil, err
@@ -93,196 +107,182 @@ func checkBoundSize(data []byte) error {
 	return nil
 }
 
-// keep binds the key, and waits for a reason to bind it again.
-func (r *Registration) keep() {
-	defer close(r.done)
-	defer r.leave()
-	var lost time.Time
-	for isFirst, delay := true, retryDelay; ; isFirst = false {
-		attempt, unchanged, end := r.bind()
-		if isFirst && attempt.err != nil {
-			r.stop(attempt.err)
-		}
-		close(attempt.done)
-		if attempt.err == nil && end == nil {
-			r.logged, end = "", r.awaitLoss(unchanged)
-		}
-		switch {
-		case r.isClosed() || end != nil && errors.Is(end, ErrClosed):
-			return
-		case attempt.err != nil:
-			r.logRefusal(attempt.err)
-			pause(unchanged, registrationDelay)
-		case end == nil: // the value has changed
-		case end.Reason == "REPLACED":
-			r.client.log().Warn("synod: another write has replaced a registered key; it returns when no other process has it", "key", r.key)
-			r.standBy()
-		case time.Since(lost) < 2*retryDelayMax:
-			pause(unchanged, delay)
-			lost, delay = time.Now(), longer(delay)
-		default:
-			r.client.log().Warn("synod: a registered key may be gone, and will be bound again", "key", r.key, "error", end)
-			lost, delay = time.Now(), retryDelay
-		}
-	}
-}
-
-// bind makes the next attempt. The context ends with the next Set or with the registration. changed is set if the
-// key was stored, but another write has ended the hold before its grant, or if another process has the key.
-func (r *Registration) bind() (attempt *binding, unchanged context.Context, changed *Error) {
-	r.mu.Lock()
-	if r.wake != nil {
-		r.wake()
-	}
-	unchanged, r.wake = context.WithCancel(r.life)
-	attempt, r.next = r.next, &binding{done: make(chan struct{})}
-	r.replacing, r.standsBy = r.isHeld(), false
-	request := keyRequest(r.key, r.data)
-	r.mu.Unlock()
-
-	h, err := r.client.hold(r.life, request, nil)
-	if err == nil || errors.As(err, &changed) && changed.isChange() {
-		r.hasBound = true
-		r.settle(h)
-		return attempt, unchanged, changed
-	}
-	r.mu.Lock()
-	r.replacing, attempt.err = false, err
-	r.mu.Unlock()
-	r.release(func(s *session) bool { return s.life.Err() != nil }) // after a refused Set, the previous value stays
-	return attempt, unchanged, nil
-}
-
-// admit prepares the claim of a hold. It waits for the guarantee of the session, because a put that is sent into an
-// outage could arrive after that of the next session, and bind the key to a session that is about to be closed.
-func (r *Registration) admit(ctx context.Context, h *Hold, token string) error {
-	s := h.session
-	if err := s.awaitGuarantee(ctx); err != nil {
-		return err
-	}
-	r.release(func(earlier *session) bool { return earlier.idle.Err() != nil })
-	if r.claims[s] == nil {
-		for earlier := range r.claims { // its locks must not wait for ever
-			time.AfterFunc(r.client.ttl, func() { earlier.keepFor(r, false) })
-		}
-	}
-	r.claims[s] = h
-	s.keepFor(r, true)
-	if r.hasBound { // also while the hold looks valid, because the notice of its end may be under way
-		if err := r.checkOwner(withToken(ctx, token), s); err != nil {
-			return err
-		}
-	}
-	if id := [2]int64{s.number, s.key}; !slices.Contains(r.ownSessions, id) {
-		r.ownSessions = append(r.ownSessions[max(0, len(r.ownSessions)+1-ownSessionsMax):], id)
-	}
-	return nil
-}
-
-// checkOwner fails with REPLACED if another process has bound the key. It reads over the connection of the
-// session, because the others of the client may still be silent after an outage.
-func (r *Registration) checkOwner(ctx context.Context, s *session) error {
-	c := r.client
-	limited, cancel := context.WithTimeoutCause(ctx, min(max(c.ttl/4, registrationDelay), patience), c.silent())
-	defer cancel()
-	found, err := pb.NewValueServiceClient(s.conn).GetValue(limited, &pb.GetValueRequest{Namespace: c.namespace, Key: r.key})
-	if err != nil {
-		if failure := c.failure(limited, err); failure.isTemporary() || ctx.Err() != nil {
-			return failure.withMaybeApplied(false)
-		}
-		return nil // without the right to read, it binds the key anyway
-	}
-	owner := found.GetValue().GetBoundSessionId()
-	if owner == 0 || slices.ContainsFunc(r.ownSessions, func(id [2]int64) bool { return slices.Contains(id[:], owner) }) {
-		return nil
-	}
-	return &Error{Code: codes.Aborted, Reason: "REPLACED", Message: "another process has bound the key " + r.key}
-}
-
-// noteRefusal keeps the outcome of a claim for a Set that times out.
-func (r *Registration) noteRefusal(err error) {
+func (r *Registration) locked(step func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !errors.As(err, &r.refusal) {
-		r.refusal = nil
-	}
+	step()
 }
 
-func (r *Registration) isHeld() bool { return r.hold != nil && r.hold.Held() }
-
-// settle makes h the only hold; it may be nil. The previous one is dropped only now, which leaves a newer key alone.
-func (r *Registration) settle(h *Hold) {
-	r.mu.Lock()
-	previous := r.hold
-	r.hold, r.replacing, r.refusal = h, false, nil
-	r.mu.Unlock()
-	if previous != nil && previous != h {
-		previous.session.locked(func() { previous.session.drop(previous) })
+// attempt asks in one session, and waits for the first answer.
+func (r *Registration) attempt(ctx context.Context, token string) error {
+	request, err := r.ask(ctx, token)
+	if err != nil {
+		return err
 	}
-	r.release(func(s *session) bool { return h == nil || s != h.session })
-}
-
-// release lets some sessions be closed.
-func (r *Registration) release(isUnneeded func(*session) bool) {
-	for s := range r.claims {
-		if isUnneeded(s) {
-			s.keepFor(r, false)
-			delete(r.claims, s)
+	if !r.await(ctx, func() bool { return r.answered > 0 || isClosed(request.gone) }) {
+		return ctx.Err()
+	}
+	r.locked(func() {
+		if r.answered == 0 {
+			err = r.obstacle.withMaybeApplied(false)
 		}
-	}
+	})
+	return err
 }
 
-// awaitLoss returns nil if the context ends first.
-func (r *Registration) awaitLoss(ctx context.Context) *Error {
-	select {
-	case <-r.hold.ctx.Done():
-		return r.client.failure(r.hold.ctx, r.hold.ctx.Err())
-	case <-ctx.Done():
-		return nil
+func (r *Registration) ask(ctx context.Context, token string) (request *registrationRequest, err error) {
+	s, err := r.client.open(ctx, token)
+	if err == nil {
+		err = s.awaitGuarantee(ctx)
 	}
-}
-
-// standBy returns when the key belongs to no session, or the registration is closed.
-func (r *Registration) standBy() {
-	ctx := r.life
-	r.settle(nil)
+	if err != nil {
+		return nil, err
+	}
+	r.release(registeredSessionsMax - 1)
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	r.mu.Lock()
-	close(r.next.done) // a Set that waits has only recorded its value
-	r.next, r.standsBy = &binding{done: make(chan struct{})}, true
-	r.mu.Unlock()
-	for pause(ctx, registrationDelay) {
-		found, err := r.client.get(forWatch(ctx), r.key, 0)
-		if err == nil && found.GetValue().GetBoundSessionId() == 0 {
+	defer r.mu.Unlock()
+	if s.closing {
+		return nil, closed()
+	} else if err := cmp.Or(context.Cause(r.life), context.Cause(s.life)); err != nil {
+		return nil, err
+	}
+	target := &pb.HoldRequest_Registration{Key: r.key, WhileReady: r.whileReady, Version: r.version, Continues: r.answered > 0}
+	for _, previous := range r.requests {
+		target.PreviousSessions = append(target.PreviousSessions, previous.sessionIDs...)
+	}
+	s.lastID++
+	request = &registrationRequest{Registration: r, session: s, id: s.lastID, sessionIDs: []int64{s.number, s.key},
+		gone: make(chan struct{})}
+	s.registrations[request.id], r.requests = request, append(r.requests, request)
+	s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Hold_{Hold: &pb.HoldRequest_Hold{Id: request.id, Value: r.data,
+		Target: &pb.HoldRequest_Hold_Registration{Registration: target}, BearerToken: strings.ToValidUTF8(token, "?")}}})
+	return request, nil
+}
+
+// askAgain runs only between a lost session and the next one.
+func (r *Registration) askAgain(why *Error) {
+	c := r.client
+	for delay := retryDelay; ; delay = longer(delay) {
+		if isRefusal(why) {
+			delay = retryDelayMax
+		}
+		if !pause(r.life, delay) {
 			return
-		} else if err != nil && ctx.Err() == nil {
-			r.logRefusal(err)
+		}
+		token, err := c.token()
+		if err == nil {
+			_, err = r.ask(r.life, token)
+		}
+		if err == nil || r.isClosed() {
+			return
+		}
+		why = c.failure(r.life, err)
+		r.locked(func() { r.note(why) })
+	}
+}
+
+func isRefusal(why *Error) bool { return !why.isTemporary() || why.Code == codes.ResourceExhausted }
+
+// note logs each new refusal. The client logs an outage itself. It needs the mutex.
+func (r *Registration) note(why *Error) {
+	if r.answered > 0 && isRefusal(why) && (r.obstacle == nil || r.obstacle.Reason != why.Reason) {
+		go r.client.log().Warn("synod: the key cannot be registered, and the client keeps trying", "key", r.key, "error", why)
+	}
+	r.obstacle = why
+}
+
+// reported needs the mutex of the session, like ended.
+func (q *registrationRequest) reported(state *pb.HoldResponse_Registered) {
+	q.update(func() {
+		if q.isStored, q.obstacle = state.Stored, nil; state.Error != nil {
+			q.obstacle = endOf(state.Error)
+		}
+		q.lacksKey = state.Version > 0 && !state.Stored
+		if state.Version > q.answered {
+			q.answered, q.refusal = state.Version, q.obstacle
+		}
+	})
+	if state.Version > 0 {
+		q.release(1)
+	}
+}
+
+// ended handles the last message of the sidecar, or the loss of the session, which may then still have the key.
+func (q *registrationRequest) ended(why *Error, isSessionLost bool) {
+	q.update(func() {
+		if close(q.gone); !isSessionLost || q.lacksKey {
+			delete(q.session.registrations, q.id)
+			q.requests = slices.DeleteFunc(q.requests, func(each *registrationRequest) bool { return each == q })
+		}
+		if q.isStored = false; q.isClosed() || q.session.closing {
+			q.obstacle = closed()
+		} else if q.note(why); q.answered > 0 {
+			go q.askAgain(why)
+		}
+	})
+}
+
+func (r *Registration) update(step func()) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	step()
+	close(r.changed)
+	r.changed = make(chan struct{})
+}
+
+// await returns false if the context ends before the condition is true.
+func (r *Registration) await(ctx context.Context, condition func() bool) (isTrue bool) {
+	for {
+		var changed chan struct{}
+		if r.locked(func() { isTrue, changed = condition(), r.changed }); isTrue || ctx.Err() != nil {
+			return isTrue
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
 		}
 	}
 }
 
-func (r *Registration) logRefusal(err error) {
-	if reason := r.client.failure(r.life, err).Reason; reason != r.logged {
-		r.logged = reason
-		r.client.log().Warn("synod: the key cannot be registered, and the client keeps trying", "key", r.key, "error", err)
+// release drops all requests but the last ones, which lets lost sessions be closed.
+func (r *Registration) release(kept int) (dropped []*registrationRequest) {
+	r.locked(func() {
+		count := max(0, len(r.requests)-kept)
+		dropped, r.requests = r.requests[:count], slices.Clone(r.requests[count:])
+	})
+	for _, q := range dropped {
+		q.session.locked(q.drop)
+	}
+	return dropped
+}
+
+// drop needs the mutex of the session.
+func (q *registrationRequest) drop() {
+	if s := q.session; isClosed(q.gone) {
+		delete(s.registrations, q.id)
+		s.checkIdle()
+	} else {
+		s.send(&pb.HoldRequest{Message: &pb.HoldRequest_Drop_{Drop: &pb.HoldRequest_Drop{Id: q.id}}})
 	}
 }
 
-// leave deletes the key, which a cancelled claim may have stored too.
-func (r *Registration) leave() {
-	holds := append(slices.Collect(maps.Values(r.claims)), r.hold)
-	r.settle(nil)
-	for _, h := range holds {
-		if h != nil && h.id != 0 {
-			h.awaitConfirmation()
-		}
+// current returns the request that the sidecar keeps, or nil.
+func (r *Registration) current() *registrationRequest {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if count := len(r.requests); count > 0 && !isClosed(r.requests[count-1].gone) {
+		return r.requests[count-1]
 	}
+	return nil
 }
 
 func (r *Registration) isClosed() bool { return r.life.Err() != nil || r.client.life.Err() != nil }
 
 // Set changes the value without a deletion, and returns when it is stored. After an error with MaybeApplied, such as
-// the [Timeout], the registration keeps trying to store the value. While another process has the key, Set only records
-// the value, which is stored when the key is free again.
+// the [Timeout], the registration keeps trying to store the value. While another process has the key, or the key waits
+// for the readiness of the pod, Set only records the value for later.
 func (r *Registration) Set(ctx context.Context, data []byte) error {
 	c := r.client
 	if err := checkBoundSize(data); err != nil {
@@ -297,51 +297,63 @@ func (r *Registration) Set(ctx context.Context, data []byte) error {
 	ctx, cancel := c.limited(ctx, 0)
 	defer cancel()
 	return counted(ctx, func() error {
-		r.mu.Lock()
-		attempt, standsBy := r.next, r.standsBy
-		r.data = bytes.Clone(data)
-		r.wake()
-		r.mu.Unlock()
-		if standsBy {
+		version := r.send(bytes.Clone(data))
+		var failure *Error
+		r.await(ctx, func() bool {
+			switch {
+			case r.answered >= version:
+				failure = r.refusal
+			case r.isClosed():
+				failure = c.failure(r.life, context.Canceled)
+			case ctx.Err() == nil:
+				return false
+			case r.obstacle != nil && isLate(context.Cause(ctx)):
+				failure = r.obstacle
+			default:
+				failure = c.failure(ctx, ctx.Err())
+			}
+			return true
+		})
+		if failure == nil {
 			return nil
 		}
-		select {
-		case <-attempt.done:
-			if attempt.err == nil {
-				return nil
-			}
-			return c.failure(ctx, attempt.err).withMaybeApplied(true)
-		case <-ctx.Done():
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			if r.refusal != nil && isLate(context.Cause(ctx)) {
-				return r.refusal.withMaybeApplied(true)
-			}
-			return c.failure(ctx, ctx.Err()).withMaybeApplied(true)
-		case <-r.life.Done():
-			return c.failure(r.life, r.life.Err()).withMaybeApplied(true)
-		}
+		return failure.withMaybeApplied(true)
 	})
 }
 
+// send returns the version of the value. Without a current request, the next one has the value.
+func (r *Registration) send(data []byte) (version int64) {
+	r.locked(func() { r.version++; r.data, version = data, r.version })
+	if q := r.current(); q != nil {
+		q.session.locked(func() {
+			r.locked(func() {
+				q.session.send(&pb.HoldRequest{Message: &pb.HoldRequest_Set_{
+					Set: &pb.HoldRequest_Set{Id: q.id, Value: r.data, Version: r.version}}})
+			})
+		})
+	}
+	return version
+}
+
 // IsRegistered reports whether the key is bound and guaranteed now. It makes no call.
-func (r *Registration) IsRegistered() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.hold == nil || r.isClosed() {
+func (r *Registration) IsRegistered() (isStored bool) {
+	q := r.current()
+	if q == nil || r.isClosed() {
 		return false
 	}
-	var end *Error
-	if err := r.hold.EnsureHeld(); !errors.As(err, &end) {
-		return err == nil
-	}
-	// The put of Set can end the previous hold before the next one is granted.
-	return r.replacing && end.Reason == "REPLACED" && r.hold.session.isGuaranteed()
+	r.locked(func() { isStored = q.isStored })
+	return isStored && q.session.isGuaranteed()
 }
 
 // Close deletes the key, unless another process has it. It waits for that as [Hold.Release] does.
 func (r *Registration) Close() error {
-	r.stop(closedPart("registration"))
-	<-r.done
+	for _, q := range r.leave() {
+		q.session.awaitConfirmation(q.gone)
+	}
 	return nil
+}
+
+func (r *Registration) leave() []*registrationRequest {
+	r.update(func() { r.stop(closedPart("registration")) })
+	return r.release(0)
 }

@@ -77,6 +77,15 @@ func testRegistrations(t *testing.T, sidecar *synodtest.Sidecar) {
 		log.await("has replaced")
 	})
 
+	t.Run("a registration of a server ends with its context", func(t *testing.T) {
+		serving, stop := context.WithCancel(ctx)
+		r := must(client(t).RegisterWhileReady(serving, "server", nil))
+		equal(t, r.IsRegistered(), true)
+		stop()
+		eventually(func() bool { return errors.Is(second(direct.Get(ctx, "server")), synod.ErrNotFound) })
+		is(t, r.Set(ctx, nil), synod.ErrClosed)
+	})
+
 	for name, isCutOff := range map[string]bool{"connected": false, "cut-off": true} {
 		t.Run("a "+name+" process that was replaced leaves the key alone until it is free", func(t *testing.T) {
 			p, log := startProxy(t, sidecar), &logLines{}

@@ -47,15 +47,15 @@ type session struct {
 	expiry  *time.Timer
 	closing bool // whether the client is closed
 
-	renewed chan struct{}              // closed and replaced when the guarantee has grown
-	keptFor map[*Registration]struct{} // those whose keys the end of this session may delete
+	renewed       chan struct{}                  // closed and replaced when the guarantee has grown
+	registrations map[int64]*registrationRequest // after a loss, those whose keys its end may delete
 
 	guarantee guarantee
 }
 
 func newSession(c *Client) *session {
 	s := &session{client: c, wake: make(chan struct{}, 1), opened: make(chan struct{}), holds: map[int64]*Hold{}}
-	s.guarantee, s.renewed, s.keptFor = newGuarantee(c.ttl), make(chan struct{}), map[*Registration]struct{}{}
+	s.guarantee, s.renewed, s.registrations = newGuarantee(c.ttl), make(chan struct{}), map[int64]*registrationRequest{}
 	s.life, s.stop = context.WithCancelCause(context.Background())
 	s.idle, s.setIdle = context.WithCancel(context.Background())
 	s.stopped, s.setStopped = context.WithCancel(s.idle)
@@ -100,14 +100,20 @@ func (s *session) awaitGuarantee(ctx context.Context) error {
 	}
 }
 
-// keepFor sets whether a registration keeps the session from being closed after its stream has ended.
-func (s *session) keepFor(r *Registration, keep bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if delete(s.keptFor, r); keep {
-		s.keptFor[r] = struct{}{}
+// awaitConfirmation waits until the sidecar has confirmed a drop, for as long as an answer can be expected.
+func (s *session) awaitConfirmation(gone <-chan struct{}) {
+	var guaranteed time.Duration
+	s.locked(func() { guaranteed = s.guaranteedFor() })
+	s.awaitEnd(gone, min(guaranteed, s.client.callLimit(), patience))
+}
+
+// awaitEnd waits until the sidecar has ended a hold, the session is over, or the limit has passed.
+func (s *session) awaitEnd(gone <-chan struct{}, limit time.Duration) {
+	select {
+	case <-gone:
+	case <-s.life.Done():
+	case <-time.After(limit):
 	}
-	s.checkIdle()
 }
 
 // The following methods need the mutex.
@@ -164,13 +170,20 @@ func (s *session) handle(response *pb.HoldResponse) {
 	} else if warning := response.GetWarning(); warning != nil {
 		go s.client.log().Warn("synod: " + warning.Message)
 	} else if h := s.holds[response.GetEnded().GetId()]; h != nil && !isClosed(h.gone) {
-		ended := response.GetEnded()
-		failure := &Error{Reason: ended.Reason, Message: ended.Message, cause: causes[ended.Reason]}
-		if failure.Code.UnmarshalJSON([]byte(`"`+ended.Code+`"`)) != nil {
-			failure.Code = codes.Unknown
-		}
-		s.forget(h, failure)
+		s.forget(h, endOf(response.GetEnded()))
+	} else if q := s.registrations[response.GetRegistered().GetId()]; q != nil {
+		q.reported(response.GetRegistered())
+	} else if q := s.registrations[response.GetEnded().GetId()]; q != nil {
+		q.ended(endOf(response.GetEnded()), false)
 	}
+}
+
+func endOf(ended *pb.HoldResponse_Ended) *Error {
+	failure := &Error{Reason: ended.Reason, Message: ended.Message, cause: causes[ended.Reason]}
+	if failure.Code.UnmarshalJSON([]byte(`"`+ended.Code+`"`)) != nil {
+		failure.Code = codes.Unknown
+	}
+	return failure
 }
 
 func (s *session) stopWork(h *Hold, why *Error) {
@@ -222,9 +235,7 @@ func (s *session) check() {
 // lose signals a loss. The claim stays, so that no rival starts while the work is stopping.
 func (s *session) lose(h *Hold, loss *Error) {
 	if h.ctx.Err() == nil {
-		if h.signal(loss); h.registration != nil {
-			return // a drop would delete the key, so the registration decides when
-		}
+		h.signal(loss)
 		s.expectEnd(h)
 		if !s.closing && !h.isShard {
 			go s.client.log().Warn("synod: a hold was lost", "name", h.name, "fencing_token", h.token, "error", loss)
@@ -286,6 +297,9 @@ func (s *session) end(why *Error) {
 		}
 		s.stop(why)
 		s.expiry.Stop()
+		for _, q := range s.registrations {
+			q.ended(why, true)
+		}
 		s.signalAll(why)
 	}
 }

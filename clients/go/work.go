@@ -119,7 +119,7 @@ func (s *session) checkIdle() {
 	if s.closing && !s.hasAny((*Hold).hasKnownWork) {
 		s.setStopped()
 	}
-	if (s.closing || len(s.keptFor) == 0) && !s.isInUse() && !s.awaitsOutcome() {
+	if (s.closing || !s.hasRegistrations()) && !s.isInUse() && !s.awaitsOutcome() {
 		s.setIdle()
 	}
 }
@@ -129,11 +129,18 @@ func (s *session) awaitsOutcome() bool {
 	return s.life.Err() == nil && s.hasAny(func(h *Hold) bool { return h.isJob })
 }
 
-// isInUse reports whether the program still has any hold. A registration has given its lost holds up.
+// isInUse reports whether the program still has any hold.
 func (s *session) isInUse() bool {
-	return s.hasAny(func(h *Hold) bool {
-		return h.handedOut && !h.isDropped() && (h.registration == nil || h.ctx.Err() == nil)
-	})
+	return s.hasAny(func(h *Hold) bool { return h.handedOut && !h.isDropped() })
+}
+
+func (s *session) hasRegistrations() bool {
+	for _, q := range s.registrations {
+		if !q.isClosed() {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *session) hasAny(matches func(*Hold) bool) bool {

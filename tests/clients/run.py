@@ -15,6 +15,7 @@ import jobs
 import locations
 import mistakes
 import outage
+import registry
 import replicas
 import restarts
 import scenarios
@@ -24,6 +25,7 @@ from bank import Bank
 from cluster import Cluster, Failure, require, start
 from contest import Contest, Round
 from counters import Counters
+from discovery import Discovery
 from driver import Driver
 from groups import Groups
 from schedule import Schedule
@@ -62,6 +64,9 @@ class Run:
         tests = [in_turn(each) for each in self._programs("tests") if self.options.full or each.name not in LONG_TESTS]
         if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
             tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
+        if (example_for_grpc := self.work / "go/grpc-example").exists():
+            discovery = Discovery(self.cluster, example_for_grpc, self.logs)
+            tests.append(self.report("no call of the example for gRPC fails", discovery.run()))
         counters = Counters(self.cluster, self._programs("counters"), self.logs)
         await asyncio.gather(*tests, self.report("the example servers count each key in one place", counters.run()))
 
@@ -149,6 +154,18 @@ class Run:
             await self.report(name, outage.run(self.cluster, self.holders, kills))
         bank = Bank(self.cluster, self.holders, 10 if self.options.full else 1)
         await self.report("transfers keep the sum, nobody deadlocks, and the counter is exact", bank.run())
+
+    async def registry(self) -> None:
+        pod, drivers = registry.Pod(self.cluster, self.work / "pod"), self.holders
+        await asyncio.gather(self.cluster.heal(), *(driver.start() for driver in drivers))
+        tests = []
+        for driver, rival in zip(drivers, drivers[1:] + drivers[:1], strict=True):
+            for case, arguments in ((registry.last_keeps_key, (driver, rival)), (registry.crowd_returns, (driver,))):
+                tests.append(self.report(f"{driver.language}: {case.__doc__}", case(self.cluster, *arguments)))
+        await asyncio.gather(*tests)
+        for case in (pod.blame_limit, pod.follow_life):
+            await self.report(case.__doc__, case(drivers))
+        self.cluster.remove_agents(registry.AGENT)
 
     async def mistakes(self) -> None:
         trials = {

@@ -40,6 +40,10 @@ class Timing:
             await self._repeat("`get` of N bytes", size, 30, "get", "k", 0)
         for count in (20, 200):
             await self._time("`update`, for each of N at once", count, count, self._work("increments", "n", count))
+        for count in (100, 1_000):
+            await self._time(
+                "`register` and `close`, for each of N keys", count, count, self._work("registrations", "r/", count)
+            )
         for count in (12, 120):
             steps = [step for i in range(count) for step in (f"get:t/{i}", f"put:t/{i}:1")]
             await self._time("`transact`, for each of N keys", count, count, self._work("script", *steps))

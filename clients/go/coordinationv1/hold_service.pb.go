@@ -36,6 +36,7 @@ type HoldRequest struct {
 	//	*HoldRequest_Drop_
 	//	*HoldRequest_Close_
 	//	*HoldRequest_Awake_
+	//	*HoldRequest_Set_
 	Message       isHoldRequest_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -132,6 +133,15 @@ func (x *HoldRequest) GetAwake() *HoldRequest_Awake {
 	return nil
 }
 
+func (x *HoldRequest) GetSet() *HoldRequest_Set {
+	if x != nil {
+		if x, ok := x.Message.(*HoldRequest_Set_); ok {
+			return x.Set
+		}
+	}
+	return nil
+}
+
 type isHoldRequest_Message interface {
 	isHoldRequest_Message()
 }
@@ -147,7 +157,7 @@ type HoldRequest_Ping_ struct {
 }
 
 type HoldRequest_Hold_ struct {
-	// Sent for each lock, set of locks, leadership, run, group, shard or key.
+	// Sent for each lock, set of locks, leadership, run, group, shard, key or registration.
 	Hold *HoldRequest_Hold `protobuf:"bytes,3,opt,name=hold,proto3,oneof"`
 }
 
@@ -166,6 +176,11 @@ type HoldRequest_Awake_ struct {
 	Awake *HoldRequest_Awake `protobuf:"bytes,6,opt,name=awake,proto3,oneof"`
 }
 
+type HoldRequest_Set_ struct {
+	// Sent for each new value of a registration.
+	Set *HoldRequest_Set `protobuf:"bytes,7,opt,name=set,proto3,oneof"`
+}
+
 func (*HoldRequest_Open_) isHoldRequest_Message() {}
 
 func (*HoldRequest_Ping_) isHoldRequest_Message() {}
@@ -177,6 +192,8 @@ func (*HoldRequest_Drop_) isHoldRequest_Message() {}
 func (*HoldRequest_Close_) isHoldRequest_Message() {}
 
 func (*HoldRequest_Awake_) isHoldRequest_Message() {}
+
+func (*HoldRequest_Set_) isHoldRequest_Message() {}
 
 // A message from a sidecar to its application.
 type HoldResponse struct {
@@ -192,6 +209,7 @@ type HoldResponse struct {
 	//	*HoldResponse_Stop_
 	//	*HoldResponse_Warning_
 	//	*HoldResponse_Wake_
+	//	*HoldResponse_Registered_
 	Message       isHoldResponse_Message `protobuf_oneof:"message"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -297,6 +315,15 @@ func (x *HoldResponse) GetWake() *HoldResponse_Wake {
 	return nil
 }
 
+func (x *HoldResponse) GetRegistered() *HoldResponse_Registered {
+	if x != nil {
+		if x, ok := x.Message.(*HoldResponse_Registered_); ok {
+			return x.Registered
+		}
+	}
+	return nil
+}
+
 type isHoldResponse_Message interface {
 	isHoldResponse_Message()
 }
@@ -327,13 +354,18 @@ type HoldResponse_Stop_ struct {
 }
 
 type HoldResponse_Warning_ struct {
-	// Sent only for a group, an election or a hold with job_control.
+	// Sent only for a group, an election, a registration or a hold with job_control.
 	Warning *HoldResponse_Warning `protobuf:"bytes,6,opt,name=warning,proto3,oneof"`
 }
 
 type HoldResponse_Wake_ struct {
 	// Sent only if open has answers_wake, and only when the previous one was answered.
 	Wake *HoldResponse_Wake `protobuf:"bytes,7,opt,name=wake,proto3,oneof"`
+}
+
+type HoldResponse_Registered_ struct {
+	// Sent whenever the state of a registration changes.
+	Registered *HoldResponse_Registered `protobuf:"bytes,8,opt,name=registered,proto3,oneof"`
 }
 
 func (*HoldResponse_Opened_) isHoldResponse_Message() {}
@@ -349,6 +381,8 @@ func (*HoldResponse_Stop_) isHoldResponse_Message() {}
 func (*HoldResponse_Warning_) isHoldResponse_Message() {}
 
 func (*HoldResponse_Wake_) isHoldResponse_Message() {}
+
+func (*HoldResponse_Registered_) isHoldResponse_Message() {}
 
 // Opens the session. This is the first message, and is sent only once.
 type HoldRequest_Open struct {
@@ -604,8 +638,93 @@ func (x *HoldRequest_LockSet) GetNames() []string {
 	return nil
 }
 
-// Asks for a lock, a set of locks, a leadership, one run of a job, a place in a group, one shard or a bound key. Each
-// hold is a separate owner. The sidecar answers with at most one granted, and then with one ended.
+// A key that the sidecar keeps bound to the session. It writes the key again after a deletion or a plain put. If
+// another session binds the key, it waits until the key is free. After a lost session, the client asks again in the
+// next one, and closes the previous one only when registered has a version, so that readers see no deletion.
+type HoldRequest_Registration struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The key.
+	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// The key exists only while the pod of the sidecar is ready.
+	WhileReady bool `protobuf:"varint,2,opt,name=while_ready,json=whileReady,proto3" json:"while_ready,omitempty"`
+	// The version of the value, above 0. See Set.
+	Version int64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	// A value of this registration was answered in a previous session. Without this, it takes the key from any owner.
+	Continues bool `protobuf:"varint,4,opt,name=continues,proto3" json:"continues,omitempty"`
+	// The numbers and the keys of the lost sessions that may still have the key for this registration, at most 32.
+	// Leave a session out if its last registered had a version, and was not stored.
+	PreviousSessions []int64 `protobuf:"varint,5,rep,packed,name=previous_sessions,json=previousSessions,proto3" json:"previous_sessions,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *HoldRequest_Registration) Reset() {
+	*x = HoldRequest_Registration{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldRequest_Registration) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldRequest_Registration) ProtoMessage() {}
+
+func (x *HoldRequest_Registration) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldRequest_Registration.ProtoReflect.Descriptor instead.
+func (*HoldRequest_Registration) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
+}
+
+func (x *HoldRequest_Registration) GetKey() string {
+	if x != nil {
+		return x.Key
+	}
+	return ""
+}
+
+func (x *HoldRequest_Registration) GetWhileReady() bool {
+	if x != nil {
+		return x.WhileReady
+	}
+	return false
+}
+
+func (x *HoldRequest_Registration) GetVersion() int64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *HoldRequest_Registration) GetContinues() bool {
+	if x != nil {
+		return x.Continues
+	}
+	return false
+}
+
+func (x *HoldRequest_Registration) GetPreviousSessions() []int64 {
+	if x != nil {
+		return x.PreviousSessions
+	}
+	return nil
+}
+
+// Asks for a lock, a set of locks, a leadership, one run of a job, a place in a group, one shard, a bound key or a
+// registration. Each hold is a separate owner. The sidecar answers with at most one granted, and then with one ended.
 type HoldRequest_Hold struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A number above 0 that no other hold of the stream has.
@@ -621,6 +740,7 @@ type HoldRequest_Hold struct {
 	//	*HoldRequest_Hold_ShardOf
 	//	*HoldRequest_Hold_Locks
 	//	*HoldRequest_Hold_Key
+	//	*HoldRequest_Hold_Registration
 	Target isHoldRequest_Hold_Target `protobuf_oneof:"target"`
 	// Holds the lock, or each lock of a set, together with other shared holders.
 	Shared bool `protobuf:"varint,4,opt,name=shared,proto3" json:"shared,omitempty"`
@@ -630,7 +750,7 @@ type HoldRequest_Hold struct {
 	// also decides the first run. With a limit, it is the latest planned time that has passed, unless that is older
 	// than catch_up. Without a limit, it is the next planned time.
 	Wait *durationpb.Duration `protobuf:"bytes,6,opt,name=wait,proto3" json:"wait,omitempty"`
-	// The value of a leader or a key, at most 4,096 bytes, or the value of a replica, at most 512 bytes.
+	// The value of a leader, a key or a registration, at most 4,096 bytes, or of a replica, at most 512 bytes.
 	Value []byte `protobuf:"bytes,7,opt,name=value,proto3" json:"value,omitempty"`
 	// The current token of the client, which may have changed since the stream began; empty for the token of the
 	// stream.
@@ -644,7 +764,7 @@ type HoldRequest_Hold struct {
 
 func (x *HoldRequest_Hold) Reset() {
 	*x = HoldRequest_Hold{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -656,7 +776,7 @@ func (x *HoldRequest_Hold) String() string {
 func (*HoldRequest_Hold) ProtoMessage() {}
 
 func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[6]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -669,7 +789,7 @@ func (x *HoldRequest_Hold) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Hold.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Hold) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 4}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 5}
 }
 
 func (x *HoldRequest_Hold) GetId() int64 {
@@ -747,6 +867,15 @@ func (x *HoldRequest_Hold) GetKey() string {
 		}
 	}
 	return ""
+}
+
+func (x *HoldRequest_Hold) GetRegistration() *HoldRequest_Registration {
+	if x != nil {
+		if x, ok := x.Target.(*HoldRequest_Hold_Registration); ok {
+			return x.Registration
+		}
+	}
+	return nil
 }
 
 func (x *HoldRequest_Hold) GetShared() bool {
@@ -836,6 +965,12 @@ type HoldRequest_Hold_Key struct {
 	Key string `protobuf:"bytes,14,opt,name=key,proto3,oneof"`
 }
 
+type HoldRequest_Hold_Registration struct {
+	// A registration. It gets registered instead of granted, whatever wait says. A drop deletes its key. A refusal
+	// ends it only before a value was answered. Send it only if opened has announced registrations.
+	Registration *HoldRequest_Registration `protobuf:"bytes,15,opt,name=registration,proto3,oneof"`
+}
+
 func (*HoldRequest_Hold_Lock) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Election) isHoldRequest_Hold_Target() {}
@@ -849,6 +984,8 @@ func (*HoldRequest_Hold_ShardOf) isHoldRequest_Hold_Target() {}
 func (*HoldRequest_Hold_Locks) isHoldRequest_Hold_Target() {}
 
 func (*HoldRequest_Hold_Key) isHoldRequest_Hold_Target() {}
+
+func (*HoldRequest_Hold_Registration) isHoldRequest_Hold_Target() {}
 
 // Releases a hold, or leaves its queue. It is ignored if the hold has ended.
 type HoldRequest_Drop struct {
@@ -871,7 +1008,7 @@ type HoldRequest_Drop struct {
 
 func (x *HoldRequest_Drop) Reset() {
 	*x = HoldRequest_Drop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -883,7 +1020,7 @@ func (x *HoldRequest_Drop) String() string {
 func (*HoldRequest_Drop) ProtoMessage() {}
 
 func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[7]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -896,7 +1033,7 @@ func (x *HoldRequest_Drop) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Drop.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Drop) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 5}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 6}
 }
 
 func (x *HoldRequest_Drop) GetId() int64 {
@@ -927,6 +1064,70 @@ func (x *HoldRequest_Drop) GetGraceful() bool {
 	return false
 }
 
+// Changes the value of a registration. It is ignored if the hold has ended.
+type HoldRequest_Set struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the hold.
+	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// At most 4,096 bytes.
+	Value []byte `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	// A number above the versions of all earlier values of the registration.
+	Version       int64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldRequest_Set) Reset() {
+	*x = HoldRequest_Set{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldRequest_Set) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldRequest_Set) ProtoMessage() {}
+
+func (x *HoldRequest_Set) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldRequest_Set.ProtoReflect.Descriptor instead.
+func (*HoldRequest_Set) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 7}
+}
+
+func (x *HoldRequest_Set) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *HoldRequest_Set) GetValue() []byte {
+	if x != nil {
+		return x.Value
+	}
+	return nil
+}
+
+func (x *HoldRequest_Set) GetVersion() int64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
 // Ends the session and all its holds at once, and then the stream. Completing the stream does the same.
 type HoldRequest_Close struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -936,7 +1137,7 @@ type HoldRequest_Close struct {
 
 func (x *HoldRequest_Close) Reset() {
 	*x = HoldRequest_Close{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -948,7 +1149,7 @@ func (x *HoldRequest_Close) String() string {
 func (*HoldRequest_Close) ProtoMessage() {}
 
 func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[8]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -961,7 +1162,7 @@ func (x *HoldRequest_Close) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Close.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Close) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 6}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 8}
 }
 
 // The answer to wake. It does not renew the session.
@@ -973,7 +1174,7 @@ type HoldRequest_Awake struct {
 
 func (x *HoldRequest_Awake) Reset() {
 	*x = HoldRequest_Awake{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -985,7 +1186,7 @@ func (x *HoldRequest_Awake) String() string {
 func (*HoldRequest_Awake) ProtoMessage() {}
 
 func (x *HoldRequest_Awake) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[9]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -998,7 +1199,7 @@ func (x *HoldRequest_Awake) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HoldRequest_Awake.ProtoReflect.Descriptor instead.
 func (*HoldRequest_Awake) Descriptor() ([]byte, []int) {
-	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 7}
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{0, 9}
 }
 
 // The session is open.
@@ -1024,14 +1225,16 @@ type HoldResponse_Opened struct {
 	// Always true: the sidecar knows the three times of GroupSpec.
 	GroupTimes bool `protobuf:"varint,9,opt,name=group_times,json=groupTimes,proto3" json:"group_times,omitempty"`
 	// The secret with which another stream can resume the session. Keep it in memory, and never log it.
-	Secret        []byte `protobuf:"bytes,10,opt,name=secret,proto3" json:"secret,omitempty"`
+	Secret []byte `protobuf:"bytes,10,opt,name=secret,proto3" json:"secret,omitempty"`
+	// Always true: the sidecar keeps registrations.
+	Registrations bool `protobuf:"varint,11,opt,name=registrations,proto3" json:"registrations,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *HoldResponse_Opened) Reset() {
 	*x = HoldResponse_Opened{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1043,7 +1246,7 @@ func (x *HoldResponse_Opened) String() string {
 func (*HoldResponse_Opened) ProtoMessage() {}
 
 func (x *HoldResponse_Opened) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[10]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1129,6 +1332,13 @@ func (x *HoldResponse_Opened) GetSecret() []byte {
 	return nil
 }
 
+func (x *HoldResponse_Opened) GetRegistrations() bool {
+	if x != nil {
+		return x.Registrations
+	}
+	return false
+}
+
 // The answer to a ping. Of several waiting pings, only the last one is answered.
 type HoldResponse_Pong struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -1146,7 +1356,7 @@ type HoldResponse_Pong struct {
 
 func (x *HoldResponse_Pong) Reset() {
 	*x = HoldResponse_Pong{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1158,7 +1368,7 @@ func (x *HoldResponse_Pong) String() string {
 func (*HoldResponse_Pong) ProtoMessage() {}
 
 func (x *HoldResponse_Pong) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[11]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1223,7 +1433,7 @@ type HoldResponse_Granted struct {
 
 func (x *HoldResponse_Granted) Reset() {
 	*x = HoldResponse_Granted{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1235,7 +1445,7 @@ func (x *HoldResponse_Granted) String() string {
 func (*HoldResponse_Granted) ProtoMessage() {}
 
 func (x *HoldResponse_Granted) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[12]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1326,7 +1536,7 @@ type HoldResponse_Stop struct {
 
 func (x *HoldResponse_Stop) Reset() {
 	*x = HoldResponse_Stop{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1338,7 +1548,7 @@ func (x *HoldResponse_Stop) String() string {
 func (*HoldResponse_Stop) ProtoMessage() {}
 
 func (x *HoldResponse_Stop) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[13]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1378,7 +1588,7 @@ func (x *HoldResponse_Stop) GetMessage() string {
 // Something about the work of the client that it should log.
 type HoldResponse_Warning struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// A sentence that names the job or the group, unless it is about the whole pod.
+	// A sentence that names the job, the group or the key, unless it is about the whole pod.
 	Message       string `protobuf:"bytes,1,opt,name=message,proto3" json:"message,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1386,7 +1596,7 @@ type HoldResponse_Warning struct {
 
 func (x *HoldResponse_Warning) Reset() {
 	*x = HoldResponse_Warning{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1398,7 +1608,7 @@ func (x *HoldResponse_Warning) String() string {
 func (*HoldResponse_Warning) ProtoMessage() {}
 
 func (x *HoldResponse_Warning) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[14]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1431,7 +1641,7 @@ type HoldResponse_Wake struct {
 
 func (x *HoldResponse_Wake) Reset() {
 	*x = HoldResponse_Wake{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1443,7 +1653,7 @@ func (x *HoldResponse_Wake) String() string {
 func (*HoldResponse_Wake) ProtoMessage() {}
 
 func (x *HoldResponse_Wake) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[15]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1477,7 +1687,7 @@ type HoldResponse_Ended struct {
 
 func (x *HoldResponse_Ended) Reset() {
 	*x = HoldResponse_Ended{}
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1489,7 +1699,7 @@ func (x *HoldResponse_Ended) String() string {
 func (*HoldResponse_Ended) ProtoMessage() {}
 
 func (x *HoldResponse_Ended) ProtoReflect() protoreflect.Message {
-	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[16]
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1533,18 +1743,93 @@ func (x *HoldResponse_Ended) GetCode() string {
 	return ""
 }
 
+// The state of a registration. A client that reads slowly gets only the latest one.
+type HoldResponse_Registered struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id of the hold.
+	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Whether the key is bound to this session. The client may rely on that while the guarantee lasts.
+	Stored bool `protobuf:"varint,2,opt,name=stored,proto3" json:"stored,omitempty"`
+	// The latest value that is answered; 0 for none. It was refused if error is set. Otherwise it was stored, or is
+	// kept for later, because another session has the key or the pod is not ready.
+	Version int64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
+	// Why the latest attempt has failed. The sidecar keeps trying.
+	Error         *HoldResponse_Ended `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HoldResponse_Registered) Reset() {
+	*x = HoldResponse_Registered{}
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[19]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HoldResponse_Registered) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HoldResponse_Registered) ProtoMessage() {}
+
+func (x *HoldResponse_Registered) ProtoReflect() protoreflect.Message {
+	mi := &file_synod_coordination_v1_hold_service_proto_msgTypes[19]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HoldResponse_Registered.ProtoReflect.Descriptor instead.
+func (*HoldResponse_Registered) Descriptor() ([]byte, []int) {
+	return file_synod_coordination_v1_hold_service_proto_rawDescGZIP(), []int{1, 7}
+}
+
+func (x *HoldResponse_Registered) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *HoldResponse_Registered) GetStored() bool {
+	if x != nil {
+		return x.Stored
+	}
+	return false
+}
+
+func (x *HoldResponse_Registered) GetVersion() int64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *HoldResponse_Registered) GetError() *HoldResponse_Ended {
+	if x != nil {
+		return x.Error
+	}
+	return nil
+}
+
 var File_synod_coordination_v1_hold_service_proto protoreflect.FileDescriptor
 
 const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\n" +
-	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xe1\v\n" +
+	"(synod/coordination/v1/hold_service.proto\x12\x15synod.coordination.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!synod/coordination/v1/group.proto\x1a\x1fsynod/coordination/v1/job.proto\x1a+synod/coordination/v1/session_service.proto\"\xe4\x0e\n" +
 	"\vHoldRequest\x12=\n" +
 	"\x04open\x18\x01 \x01(\v2'.synod.coordination.v1.HoldRequest.OpenH\x00R\x04open\x12=\n" +
 	"\x04ping\x18\x02 \x01(\v2'.synod.coordination.v1.HoldRequest.PingH\x00R\x04ping\x12=\n" +
 	"\x04hold\x18\x03 \x01(\v2'.synod.coordination.v1.HoldRequest.HoldH\x00R\x04hold\x12=\n" +
 	"\x04drop\x18\x04 \x01(\v2'.synod.coordination.v1.HoldRequest.DropH\x00R\x04drop\x12@\n" +
 	"\x05close\x18\x05 \x01(\v2(.synod.coordination.v1.HoldRequest.CloseH\x00R\x05close\x12@\n" +
-	"\x05awake\x18\x06 \x01(\v2(.synod.coordination.v1.HoldRequest.AwakeH\x00R\x05awake\x1a\x90\x02\n" +
+	"\x05awake\x18\x06 \x01(\v2(.synod.coordination.v1.HoldRequest.AwakeH\x00R\x05awake\x12:\n" +
+	"\x03set\x18\a \x01(\v2&.synod.coordination.v1.HoldRequest.SetH\x00R\x03set\x1a\x90\x02\n" +
 	"\x04Open\x12+\n" +
 	"\x03ttl\x18\x01 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x1c\n" +
@@ -1561,7 +1846,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\vkept_tokens\x18\x02 \x03(\x03R\n" +
 	"keptTokens\x1a\x1f\n" +
 	"\aLockSet\x12\x14\n" +
-	"\x05names\x18\x01 \x03(\tR\x05names\x1a\xf2\x03\n" +
+	"\x05names\x18\x01 \x03(\tR\x05names\x1a\xa6\x01\n" +
+	"\fRegistration\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x1f\n" +
+	"\vwhile_ready\x18\x02 \x01(\bR\n" +
+	"whileReady\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\x03R\aversion\x12\x1c\n" +
+	"\tcontinues\x18\x04 \x01(\bR\tcontinues\x12+\n" +
+	"\x11previous_sessions\x18\x05 \x03(\x03R\x10previousSessions\x1a\xc9\x04\n" +
 	"\x04Hold\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
 	"\x04lock\x18\x02 \x01(\tH\x00R\x04lock\x12\x1c\n" +
@@ -1570,7 +1862,8 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05group\x18\v \x01(\v2 .synod.coordination.v1.GroupSpecH\x00R\x05group\x12\x1b\n" +
 	"\bshard_of\x18\f \x01(\tH\x00R\ashardOf\x12B\n" +
 	"\x05locks\x18\r \x01(\v2*.synod.coordination.v1.HoldRequest.LockSetH\x00R\x05locks\x12\x12\n" +
-	"\x03key\x18\x0e \x01(\tH\x00R\x03key\x12\x16\n" +
+	"\x03key\x18\x0e \x01(\tH\x00R\x03key\x12U\n" +
+	"\fregistration\x18\x0f \x01(\v2/.synod.coordination.v1.HoldRequest.RegistrationH\x00R\fregistration\x12\x16\n" +
 	"\x06shared\x18\x04 \x01(\bR\x06shared\x12\x18\n" +
 	"\apermits\x18\x05 \x01(\x05R\apermits\x12-\n" +
 	"\x04wait\x18\x06 \x01(\v2\x19.google.protobuf.DurationR\x04wait\x12\x14\n" +
@@ -1584,10 +1877,14 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12;\n" +
 	"\aoutcome\x18\x02 \x01(\x0e2!.synod.coordination.v1.JobOutcomeR\aoutcome\x12\x14\n" +
 	"\x05error\x18\x03 \x01(\tR\x05error\x12\x1a\n" +
-	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1a\a\n" +
+	"\bgraceful\x18\x04 \x01(\bR\bgraceful\x1aE\n" +
+	"\x03Set\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\fR\x05value\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\x03R\aversion\x1a\a\n" +
 	"\x05Close\x1a\a\n" +
 	"\x05AwakeB\t\n" +
-	"\amessage\"\x9a\f\n" +
+	"\amessage\"\xa4\x0e\n" +
 	"\fHoldResponse\x12D\n" +
 	"\x06opened\x18\x01 \x01(\v2*.synod.coordination.v1.HoldResponse.OpenedH\x00R\x06opened\x12>\n" +
 	"\x04pong\x18\x02 \x01(\v2(.synod.coordination.v1.HoldResponse.PongH\x00R\x04pong\x12G\n" +
@@ -1595,7 +1892,10 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x05ended\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedH\x00R\x05ended\x12>\n" +
 	"\x04stop\x18\x05 \x01(\v2(.synod.coordination.v1.HoldResponse.StopH\x00R\x04stop\x12G\n" +
 	"\awarning\x18\x06 \x01(\v2+.synod.coordination.v1.HoldResponse.WarningH\x00R\awarning\x12>\n" +
-	"\x04wake\x18\a \x01(\v2(.synod.coordination.v1.HoldResponse.WakeH\x00R\x04wake\x1a\xbd\x02\n" +
+	"\x04wake\x18\a \x01(\v2(.synod.coordination.v1.HoldResponse.WakeH\x00R\x04wake\x12P\n" +
+	"\n" +
+	"registered\x18\b \x01(\v2..synod.coordination.v1.HoldResponse.RegisteredH\x00R\n" +
+	"registered\x1a\xe3\x02\n" +
 	"\x06Opened\x12%\n" +
 	"\x0esession_number\x18\x01 \x01(\x03R\rsessionNumber\x12+\n" +
 	"\x03ttl\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\x03ttl\x12\x1d\n" +
@@ -1611,7 +1911,8 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\vgroup_times\x18\t \x01(\bR\n" +
 	"groupTimes\x12\x16\n" +
 	"\x06secret\x18\n" +
-	" \x01(\fR\x06secret\x1a\x8b\x01\n" +
+	" \x01(\fR\x06secret\x12$\n" +
+	"\rregistrations\x18\v \x01(\bR\rregistrations\x1a\x8b\x01\n" +
 	"\x04Pong\x12\x1a\n" +
 	"\bsequence\x18\x01 \x01(\x03R\bsequence\x12@\n" +
 	"\x0eguaranteed_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\rguaranteedFor\x12%\n" +
@@ -1639,7 +1940,13 @@ const file_synod_coordination_v1_hold_service_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
 	"\x06reason\x18\x02 \x01(\tR\x06reason\x12\x18\n" +
 	"\amessage\x18\x03 \x01(\tR\amessage\x12\x12\n" +
-	"\x04code\x18\x04 \x01(\tR\x04codeB\t\n" +
+	"\x04code\x18\x04 \x01(\tR\x04code\x1a\x8f\x01\n" +
+	"\n" +
+	"Registered\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x12\x16\n" +
+	"\x06stored\x18\x02 \x01(\bR\x06stored\x12\x18\n" +
+	"\aversion\x18\x03 \x01(\x03R\aversion\x12?\n" +
+	"\x05error\x18\x04 \x01(\v2).synod.coordination.v1.HoldResponse.EndedR\x05errorB\t\n" +
 	"\amessage2b\n" +
 	"\vHoldService\x12S\n" +
 	"\x04Hold\x12\".synod.coordination.v1.HoldRequest\x1a#.synod.coordination.v1.HoldResponse(\x010\x01B/\n" +
@@ -1657,66 +1964,73 @@ func file_synod_coordination_v1_hold_service_proto_rawDescGZIP() []byte {
 	return file_synod_coordination_v1_hold_service_proto_rawDescData
 }
 
-var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 18)
+var file_synod_coordination_v1_hold_service_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_synod_coordination_v1_hold_service_proto_goTypes = []any{
-	(*HoldRequest)(nil),           // 0: synod.coordination.v1.HoldRequest
-	(*HoldResponse)(nil),          // 1: synod.coordination.v1.HoldResponse
-	(*HoldRequest_Open)(nil),      // 2: synod.coordination.v1.HoldRequest.Open
-	(*HoldRequest_Resume)(nil),    // 3: synod.coordination.v1.HoldRequest.Resume
-	(*HoldRequest_Ping)(nil),      // 4: synod.coordination.v1.HoldRequest.Ping
-	(*HoldRequest_LockSet)(nil),   // 5: synod.coordination.v1.HoldRequest.LockSet
-	(*HoldRequest_Hold)(nil),      // 6: synod.coordination.v1.HoldRequest.Hold
-	(*HoldRequest_Drop)(nil),      // 7: synod.coordination.v1.HoldRequest.Drop
-	(*HoldRequest_Close)(nil),     // 8: synod.coordination.v1.HoldRequest.Close
-	(*HoldRequest_Awake)(nil),     // 9: synod.coordination.v1.HoldRequest.Awake
-	(*HoldResponse_Opened)(nil),   // 10: synod.coordination.v1.HoldResponse.Opened
-	(*HoldResponse_Pong)(nil),     // 11: synod.coordination.v1.HoldResponse.Pong
-	(*HoldResponse_Granted)(nil),  // 12: synod.coordination.v1.HoldResponse.Granted
-	(*HoldResponse_Stop)(nil),     // 13: synod.coordination.v1.HoldResponse.Stop
-	(*HoldResponse_Warning)(nil),  // 14: synod.coordination.v1.HoldResponse.Warning
-	(*HoldResponse_Wake)(nil),     // 15: synod.coordination.v1.HoldResponse.Wake
-	(*HoldResponse_Ended)(nil),    // 16: synod.coordination.v1.HoldResponse.Ended
-	nil,                           // 17: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	(*durationpb.Duration)(nil),   // 18: google.protobuf.Duration
-	(*ClientSocket)(nil),          // 19: synod.coordination.v1.ClientSocket
-	(*JobSpec)(nil),               // 20: synod.coordination.v1.JobSpec
-	(*GroupSpec)(nil),             // 21: synod.coordination.v1.GroupSpec
-	(JobOutcome)(0),               // 22: synod.coordination.v1.JobOutcome
-	(*timestamppb.Timestamp)(nil), // 23: google.protobuf.Timestamp
+	(*HoldRequest)(nil),              // 0: synod.coordination.v1.HoldRequest
+	(*HoldResponse)(nil),             // 1: synod.coordination.v1.HoldResponse
+	(*HoldRequest_Open)(nil),         // 2: synod.coordination.v1.HoldRequest.Open
+	(*HoldRequest_Resume)(nil),       // 3: synod.coordination.v1.HoldRequest.Resume
+	(*HoldRequest_Ping)(nil),         // 4: synod.coordination.v1.HoldRequest.Ping
+	(*HoldRequest_LockSet)(nil),      // 5: synod.coordination.v1.HoldRequest.LockSet
+	(*HoldRequest_Registration)(nil), // 6: synod.coordination.v1.HoldRequest.Registration
+	(*HoldRequest_Hold)(nil),         // 7: synod.coordination.v1.HoldRequest.Hold
+	(*HoldRequest_Drop)(nil),         // 8: synod.coordination.v1.HoldRequest.Drop
+	(*HoldRequest_Set)(nil),          // 9: synod.coordination.v1.HoldRequest.Set
+	(*HoldRequest_Close)(nil),        // 10: synod.coordination.v1.HoldRequest.Close
+	(*HoldRequest_Awake)(nil),        // 11: synod.coordination.v1.HoldRequest.Awake
+	(*HoldResponse_Opened)(nil),      // 12: synod.coordination.v1.HoldResponse.Opened
+	(*HoldResponse_Pong)(nil),        // 13: synod.coordination.v1.HoldResponse.Pong
+	(*HoldResponse_Granted)(nil),     // 14: synod.coordination.v1.HoldResponse.Granted
+	(*HoldResponse_Stop)(nil),        // 15: synod.coordination.v1.HoldResponse.Stop
+	(*HoldResponse_Warning)(nil),     // 16: synod.coordination.v1.HoldResponse.Warning
+	(*HoldResponse_Wake)(nil),        // 17: synod.coordination.v1.HoldResponse.Wake
+	(*HoldResponse_Ended)(nil),       // 18: synod.coordination.v1.HoldResponse.Ended
+	(*HoldResponse_Registered)(nil),  // 19: synod.coordination.v1.HoldResponse.Registered
+	nil,                              // 20: synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	(*durationpb.Duration)(nil),      // 21: google.protobuf.Duration
+	(*ClientSocket)(nil),             // 22: synod.coordination.v1.ClientSocket
+	(*JobSpec)(nil),                  // 23: synod.coordination.v1.JobSpec
+	(*GroupSpec)(nil),                // 24: synod.coordination.v1.GroupSpec
+	(JobOutcome)(0),                  // 25: synod.coordination.v1.JobOutcome
+	(*timestamppb.Timestamp)(nil),    // 26: google.protobuf.Timestamp
 }
 var file_synod_coordination_v1_hold_service_proto_depIdxs = []int32{
 	2,  // 0: synod.coordination.v1.HoldRequest.open:type_name -> synod.coordination.v1.HoldRequest.Open
 	4,  // 1: synod.coordination.v1.HoldRequest.ping:type_name -> synod.coordination.v1.HoldRequest.Ping
-	6,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
-	7,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
-	8,  // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
-	9,  // 5: synod.coordination.v1.HoldRequest.awake:type_name -> synod.coordination.v1.HoldRequest.Awake
-	10, // 6: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
-	11, // 7: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
-	12, // 8: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
-	16, // 9: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
-	13, // 10: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
-	14, // 11: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
-	15, // 12: synod.coordination.v1.HoldResponse.wake:type_name -> synod.coordination.v1.HoldResponse.Wake
-	18, // 13: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
-	19, // 14: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
-	3,  // 15: synod.coordination.v1.HoldRequest.Open.resume:type_name -> synod.coordination.v1.HoldRequest.Resume
-	20, // 16: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
-	21, // 17: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
-	5,  // 18: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
-	18, // 19: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
-	22, // 20: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
-	18, // 21: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
-	18, // 22: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
-	23, // 23: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
-	17, // 24: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
-	0,  // 25: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
-	1,  // 26: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
-	26, // [26:27] is the sub-list for method output_type
-	25, // [25:26] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	7,  // 2: synod.coordination.v1.HoldRequest.hold:type_name -> synod.coordination.v1.HoldRequest.Hold
+	8,  // 3: synod.coordination.v1.HoldRequest.drop:type_name -> synod.coordination.v1.HoldRequest.Drop
+	10, // 4: synod.coordination.v1.HoldRequest.close:type_name -> synod.coordination.v1.HoldRequest.Close
+	11, // 5: synod.coordination.v1.HoldRequest.awake:type_name -> synod.coordination.v1.HoldRequest.Awake
+	9,  // 6: synod.coordination.v1.HoldRequest.set:type_name -> synod.coordination.v1.HoldRequest.Set
+	12, // 7: synod.coordination.v1.HoldResponse.opened:type_name -> synod.coordination.v1.HoldResponse.Opened
+	13, // 8: synod.coordination.v1.HoldResponse.pong:type_name -> synod.coordination.v1.HoldResponse.Pong
+	14, // 9: synod.coordination.v1.HoldResponse.granted:type_name -> synod.coordination.v1.HoldResponse.Granted
+	18, // 10: synod.coordination.v1.HoldResponse.ended:type_name -> synod.coordination.v1.HoldResponse.Ended
+	15, // 11: synod.coordination.v1.HoldResponse.stop:type_name -> synod.coordination.v1.HoldResponse.Stop
+	16, // 12: synod.coordination.v1.HoldResponse.warning:type_name -> synod.coordination.v1.HoldResponse.Warning
+	17, // 13: synod.coordination.v1.HoldResponse.wake:type_name -> synod.coordination.v1.HoldResponse.Wake
+	19, // 14: synod.coordination.v1.HoldResponse.registered:type_name -> synod.coordination.v1.HoldResponse.Registered
+	21, // 15: synod.coordination.v1.HoldRequest.Open.ttl:type_name -> google.protobuf.Duration
+	22, // 16: synod.coordination.v1.HoldRequest.Open.socket:type_name -> synod.coordination.v1.ClientSocket
+	3,  // 17: synod.coordination.v1.HoldRequest.Open.resume:type_name -> synod.coordination.v1.HoldRequest.Resume
+	23, // 18: synod.coordination.v1.HoldRequest.Hold.job:type_name -> synod.coordination.v1.JobSpec
+	24, // 19: synod.coordination.v1.HoldRequest.Hold.group:type_name -> synod.coordination.v1.GroupSpec
+	5,  // 20: synod.coordination.v1.HoldRequest.Hold.locks:type_name -> synod.coordination.v1.HoldRequest.LockSet
+	6,  // 21: synod.coordination.v1.HoldRequest.Hold.registration:type_name -> synod.coordination.v1.HoldRequest.Registration
+	21, // 22: synod.coordination.v1.HoldRequest.Hold.wait:type_name -> google.protobuf.Duration
+	25, // 23: synod.coordination.v1.HoldRequest.Drop.outcome:type_name -> synod.coordination.v1.JobOutcome
+	21, // 24: synod.coordination.v1.HoldResponse.Opened.ttl:type_name -> google.protobuf.Duration
+	21, // 25: synod.coordination.v1.HoldResponse.Pong.guaranteed_for:type_name -> google.protobuf.Duration
+	26, // 26: synod.coordination.v1.HoldResponse.Granted.planned:type_name -> google.protobuf.Timestamp
+	20, // 27: synod.coordination.v1.HoldResponse.Granted.fencing_tokens:type_name -> synod.coordination.v1.HoldResponse.Granted.FencingTokensEntry
+	18, // 28: synod.coordination.v1.HoldResponse.Registered.error:type_name -> synod.coordination.v1.HoldResponse.Ended
+	0,  // 29: synod.coordination.v1.HoldService.Hold:input_type -> synod.coordination.v1.HoldRequest
+	1,  // 30: synod.coordination.v1.HoldService.Hold:output_type -> synod.coordination.v1.HoldResponse
+	30, // [30:31] is the sub-list for method output_type
+	29, // [29:30] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_synod_coordination_v1_hold_service_proto_init() }
@@ -1734,6 +2048,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldRequest_Drop_)(nil),
 		(*HoldRequest_Close_)(nil),
 		(*HoldRequest_Awake_)(nil),
+		(*HoldRequest_Set_)(nil),
 	}
 	file_synod_coordination_v1_hold_service_proto_msgTypes[1].OneofWrappers = []any{
 		(*HoldResponse_Opened_)(nil),
@@ -1743,8 +2058,9 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldResponse_Stop_)(nil),
 		(*HoldResponse_Warning_)(nil),
 		(*HoldResponse_Wake_)(nil),
+		(*HoldResponse_Registered_)(nil),
 	}
-	file_synod_coordination_v1_hold_service_proto_msgTypes[6].OneofWrappers = []any{
+	file_synod_coordination_v1_hold_service_proto_msgTypes[7].OneofWrappers = []any{
 		(*HoldRequest_Hold_Lock)(nil),
 		(*HoldRequest_Hold_Election)(nil),
 		(*HoldRequest_Hold_Job)(nil),
@@ -1752,6 +2068,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 		(*HoldRequest_Hold_ShardOf)(nil),
 		(*HoldRequest_Hold_Locks)(nil),
 		(*HoldRequest_Hold_Key)(nil),
+		(*HoldRequest_Hold_Registration)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -1759,7 +2076,7 @@ func file_synod_coordination_v1_hold_service_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_synod_coordination_v1_hold_service_proto_rawDesc), len(file_synod_coordination_v1_hold_service_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   18,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -104,6 +104,11 @@ const calls = {
     return batches.map(({ changes, revision }) => `[${changes.map(showChange)}]@${revision}`).join(" ");
   },
   set: (_, id, data) => grants.get(id).set(text(data)).then(() => ""),
+  async registrations(client, prefix, count) {
+    await using all = new AsyncDisposableStack();
+    for (let i = 0; i < Number(count); i++) all.use(await client.register(`${prefix}${i}`, ""));
+    return "";
+  },
   registered: (_, id) => grants.get(id).isRegistered,
   cached(_, id) {
     const { values, isCurrent } = grants.get(id);
@@ -162,7 +167,7 @@ export function valueCommands(clients, emit) {
       emit(id, "done");
     },
     candidate: (id, client, name) => keepOpen(id, () => clients.get(client).candidate(name)),
-    register: (id, client, key, data) => keepOpen(id, (signal) => clients.get(client).register(key, text(data), { signal })),
+    register: (id, client, key, data, form) => keepOpen(id, (signal) => clients.get(client).register(key, text(data), { signal, whileReady: form === "ready" })),
     cache(id, client, prefix, entry) {
       const texts = (view) => Object.fromEntries([...view].map(([key, { data }]) => [key, `${data}`]));
       const onChange = (view) => view.size <= VIEW_KEYS_MAX && emit(id, "view", { values: texts(view) });

@@ -223,7 +223,7 @@ export class Cache {
     let logged = "";
     while (!this.#isClosed) {
       try {
-        for await (const { newest, revision } of follow(`watch/${encodeURIComponent(this.#prefix)}`, snapshots, { signal, onRetry })) {
+        for await (const { newest, revision } of follow(`watch/${encodeURIComponent(this.#prefix)}`, snapshots, { signal, onRetry, isShared: true })) {
           if (this.#isClosed) return;
           const previous = this.#values;
           this.#show(newest, revision);

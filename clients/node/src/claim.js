@@ -33,14 +33,6 @@ export class Claim {
    * @type {Claim | undefined}
    */
   place;
-  /**
-   * Of a key: the registration that binds it again after a loss, and that decides when this claim is dropped.
-   * It has the numbers and keys of the latest sessions in which it has asked for the key.
-   * @type {{ sessionIds: string[], hasStored: boolean } | undefined}
-   */
-  keeper;
-  /** Of a key: it has ended for a passing reason, and its registration makes another claim. */
-  postponed = false;
   /** Whether the work of a shard must end, although its hold stays valid. */
   moving = false;
   /** Whether the application got the token. */
@@ -97,12 +89,12 @@ export class Claim {
     this.name = name;
     /** @type {"lock" | "election"} */
     this.kind = "election" in request ? "election" : "lock";
-    this.target = ["lock", "election", "job", "group", "shardOf", "locks", "key"].find((target) => target in request);
+    this.target = ["lock", "election", "job", "group", "shardOf", "locks", "key", "registration"].find((target) => target in request);
     this.isJob = this.target === "job";
     /** Whether the sidecar gives work to it, which a client that stops does not take. */
     this.isAssigned = this.isJob || this.target === "group" || this.target === "shardOf";
     /** Whether work runs under it. A key and a place in a group exclude nobody. */
-    this.guardsWork = this.target !== "key" && this.target !== "group";
+    this.guardsWork = this.target !== "key" && this.target !== "registration" && this.target !== "group";
     this.request = request;
     this.waitMs = waitMs;
     this.waitsUntil = performance.now() + waitMs;
@@ -148,7 +140,7 @@ export class Claim {
     this.error = error;
     this.decided.fire();
     this.over.fire();
-    if (!error || !this.granted || !this.session || this.keeper) return;
+    if (!error || !this.granted || !this.session) return;
     if (this.guardsWork) this.#expectEnd(0);
     else this.alarm.set(this.session.ttlMs, () => this.drop(), false);
     const message = `${this.title} was lost, so stop the work that depends on it. ${error.message}`;

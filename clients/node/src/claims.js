@@ -1,5 +1,6 @@
 import { enclosingBlocks } from "./block.js";
 import { closed, isTemporary, keepsTrying, notGranted } from "./errors.js";
+import { KeptKey, registrationClosed } from "./registration.js";
 import { Session } from "./session.js";
 import { RETRY_MS } from "./sidecar.js";
 import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
@@ -11,8 +12,8 @@ import { Alarm, atMost, CALLS_MAX, tooManyCalls, Turns } from "./waiting.js";
 const WAITS_PER_NAME = 8;
 /** How long the answer of the sidecar may take after the limit of a wait. */
 const ANSWER_MS = 1800;
-/** Registrations keep at most this many sessions that were given up. */
-const PINNED_MAX = 8;
+/** The pause after a session was refused, while registrations still need one. */
+const REFUSED_MS = 1000;
 /** The reasons with which a wait ends together with its session. */
 const SESSION_ENDED = ["SESSION_EXPIRED", "SESSION_CLOSED", "SESSION_NOT_FOUND", "CLAIM_LOST"];
 
@@ -160,13 +161,11 @@ export class Claims {
     this.#proceed();
   }
 
-  /**
-   * Lets the sessions that were given up be closed, as far as a registration is concerned.
-   * @param {object | undefined} keeper undefined for all
-   * @param {Session} [kept] the session that may still have its key
-   */
-  unpin(keeper, kept) {
-    for (const session of this.#sessions) if (session !== kept) session.unpin(keeper);
+  /** Closes the registrations that follow the life of the pod. */
+  endServing() {
+    for (const claim of [...this.#waits.keys()]) {
+      if (claim instanceof KeptKey && claim.whileReady) this.#end(claim, registrationClosed());
+    }
   }
 
   /**
@@ -199,6 +198,7 @@ export class Claims {
     const inside = enclosingBlocks().some(({ claim }) => claim.session && this.#sessions.has(claim.session));
     if (!this.stopping) {
       this.stopping = true;
+      this.endServing();
       const mayFinish = this.#granted().some((claim) => claim.finishWithinMs);
       this.#closing = mayFinish ? this.#finishWork().then(() => this.#close()) : this.#close();
     }
@@ -296,6 +296,11 @@ export class Claims {
     this.#counts.set(claim.target, (this.#counts.get(claim.target) ?? 1) - 1);
     this.#unsent.delete(claim);
     this.#postponed.delete(claim);
+    this.#leaveQueue(claim);
+  }
+
+  /** @param {Claim} claim */
+  #leaveQueue(claim) {
     const queue = this.#queues.get(queueOf(claim));
     queue?.leave(claim);
     if (queue?.idle) this.#queues.delete(queueOf(claim));
@@ -311,7 +316,8 @@ export class Claims {
       try {
         this.#session.ask(claim);
       } catch (cause) {
-        this.#end(claim, this.#sidecar.failure(cause));
+        if (isLasting(claim)) this.#postpone(claim, this.#sidecar.failure(cause));
+        else this.#end(claim, this.#sidecar.failure(cause));
       }
     }
     this.#session?.adjustRef();
@@ -328,9 +334,9 @@ export class Claims {
         this.#proceed();
       },
       space: (count) => this.#resume(count),
-      steady: () => this.unpin(undefined, session),
       granted: (claim) => {
-        this.#dequeue(claim);
+        if (isLasting(claim)) this.#leaveQueue(claim);
+        else this.#dequeue(claim);
         this.#proceed();
       },
       refused: (claim, error) => this.#refused(claim, error),
@@ -348,27 +354,22 @@ export class Claims {
   #refused(claim, error) {
     if (error.reason === "LOCK_WAIT_TIMEOUT") return this.cancel(claim, notGranted(claim.name, claim.waitMs));
     const late = error.unavailable && performance.now() >= claim.waitsUntil;
-    if (late || !isPassing(error)) return this.cancel(claim, error);
-    if (claim.keeper?.hasStored) {
-      this.#handBack(claim, error);
-      return this.#proceed();
-    }
-    const isInBackground = claim.isAssigned || claim.keeper;
-    if (isInBackground && !error.unavailable && isTemporary(error) && this.#waits.get(claim)?.reason !== error.reason) {
-      this.settings.log(keepsTrying(claim, error));
-    }
-    this.#waits.set(claim, error);
-    this.#postponed.add(claim);
+    if ((late || !isPassing(error)) && !isLasting(claim)) return this.cancel(claim, error);
+    this.#postpone(claim, error);
   }
 
   /**
-   * Another process may take the key meanwhile, so a registration must read it before the put is repeated.
    * @param {Claim} claim
    * @param {SynodError} error
    */
-  #handBack(claim, error) {
-    claim.postponed = true;
-    this.#end(claim, error);
+  #postpone(claim, error) {
+    const isInBackground = claim.isAssigned ? isTemporary(error) : claim instanceof KeptKey;
+    if (isInBackground && !error.unavailable && this.#waits.get(claim)?.reason !== error.reason) {
+      this.settings.log(keepsTrying(claim, error));
+    }
+    if (claim instanceof KeptKey) claim.obstacle = error;
+    this.#waits.set(claim, error);
+    this.#postponed.add(claim);
   }
 
   /** @param {number} count */
@@ -388,26 +389,33 @@ export class Claims {
    */
   #givenUp(session, error, waits) {
     this.#session = undefined;
-    for (const old of [...this.#sessions].slice(0, -PINNED_MAX)) old.unpin();
     if (this.closed) return;
     // The error of an open stream may concern a single claim. If it concerns all, the next session fails to open.
-    if (session.opened ? error.reason === "MALFORMED" : !isPassing(error)) {
-      for (const claim of [...this.#waits.keys()]) this.#end(claim, error);
-      return;
+    const isRefused = session.opened ? error.reason === "MALFORMED" : !isPassing(error);
+    if (isRefused) {
+      for (const claim of [...this.#waits.keys()]) if (!isLasting(claim)) this.#end(claim, error);
+      if (!this.#waits.size) return;
     }
     this.#outage = error;
     if (!this.#outageLogged && this.#sidecar.reached && (this.#waits.size || session.claims.size)) {
       this.#outageLogged = true;
       this.settings.log(`The client has no session. Calls that wait continue in the next one. ${error.message}`);
     }
-    this.#unsent = new Set([...waits, ...this.#postponed, ...this.#unsent]);
+    this.#unsent = new Set([...waits, ...this.#postponed, ...this.#unsent].filter((claim) => !claim.ended));
     this.#postponed.clear();
-    for (const claim of this.#waits.keys()) if (claim.keeper?.hasStored) this.#handBack(claim, error);
-    this.#reconnection = new Alarm().set(RETRY_MS, () => {
+    this.#reconnection = new Alarm().set(isRefused ? REFUSED_MS : RETRY_MS, () => {
       this.#reconnection = undefined;
       this.#proceed();
     });
   }
+}
+
+/**
+ * Whether it is a registration that stays among the waits until it is closed.
+ * @param {Claim} claim
+ */
+function isLasting(claim) {
+  return claim instanceof KeptKey && claim.isConfirmed;
 }
 
 /** @param {SynodError} error */

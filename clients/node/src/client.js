@@ -9,8 +9,9 @@ import { Group, groupTime } from "./group.js";
 import { BoundKey, Hold, LockSet } from "./hold.js";
 import { defaultFinishMs, perform, runAll } from "./job.js";
 import { readOptions } from "./options.js";
-import { hasStored, Registration } from "./registration.js";
+import { KeptKey, Registration } from "./registration.js";
 import { duration } from "./session.js";
+import { SharedWatches } from "./shared-watches.js";
 import { Sidecar } from "./sidecar.js";
 import { Values } from "./values.js";
 import { checkWait } from "./waiting.js";
@@ -74,6 +75,8 @@ const DUE_WAIT_MS = 2000;
 /** A client of one sidecar. It connects at its first use. */
 export class Client extends Values {
   #sidecar;
+  /** @type {SharedWatches | undefined} */
+  #sharedWatches;
   #claims;
   #namespace;
   #log;
@@ -191,26 +194,21 @@ export class Client extends Values {
   }
 
   /**
-   * Binds a key as `bind` does, and keeps it bound in the background, through any loss or outage, until the registration
-   * or the client is closed. If another process binds the same key, it stands by until that one has gone.
+   * Stores a key that the sidecar keeps bound, through any loss or outage, until the registration or the client is
+   * closed. If another process registers the same key, it stands by until that one has gone.
    * @param {string} key
    * @param {string | Uint8Array} value at most 4 KiB
-   * @param {WaitOptions} [options] limit the wait for the first binding
+   * @param {WaitOptions & { whileReady?: boolean }} [options] `waitMs` and `signal` limit only this call. With
+   *   `whileReady`, the key exists only while the pod is ready, and SIGTERM closes the registration
    */
   async register(key, value, options) {
-    const { waitMs, signal } = readOptions("register", options, arguments[3]);
-    const claim = newClaim(key, { key, value: toBase64(value, CLAIM_BYTES_MAX) }, waitMs);
-    if (this.#claims.closed) throw closed();
-    signal?.throwIfAborted();
-    const registration = new Registration(this.#claims, this.#sidecar, claim);
-    try {
-      await this.#acquire(claim, signal);
-    } catch (error) {
-      if (hasStored(claim) && !signal?.aborted) return registration;
-      void registration.close();
-      throw error;
-    }
-    return registration;
+    const { waitMs = Infinity, signal, whileReady = false } = readOptions("register", options, arguments[3]);
+    checkName(key);
+    checkWait(waitMs);
+    const claim = new KeptKey(key, toBase64(value, CLAIM_BYTES_MAX), waitMs, whileReady);
+    await this.#decide(claim, signal);
+    if (whileReady) finishAtTermination(this.#claims);
+    return new Registration(this.#claims, this.#sidecar, claim);
   }
 
   /**
@@ -347,7 +345,7 @@ export class Client extends Values {
    * @param {() => bigint} [position]
    * @returns {AsyncGenerator<T, void>}
    */
-  async *#follow(route, read, { signal, onCurrent = () => {}, onRetry }, position) {
+  async *#follow(route, read, { signal, onCurrent = () => {}, onRetry, isShared }, position) {
     if (signal?.aborted || this.#claims.closed) return;
     const path = `/v1/${route}?namespace=${encodeURIComponent(this.#namespace)}`;
     const ending = new AbortController();
@@ -355,7 +353,8 @@ export class Client extends Values {
     signal?.addEventListener("abort", end);
     this.#watches.add(ending);
     try {
-      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, onRetry, log: this.#log, position });
+      const source = isShared ? (this.#sharedWatches ??= new SharedWatches(this.#sidecar)) : this.#sidecar;
+      yield* follow(this.#sidecar, path, read, { signal: ending.signal, onCurrent, onRetry, log: this.#log, position, source });
     } finally {
       signal?.removeEventListener("abort", end);
       this.#watches.delete(ending);
@@ -367,19 +366,29 @@ export class Client extends Values {
    * @param {AbortSignal} [signal]
    */
   async #acquire(claim, signal) {
+    await this.#decide(claim, signal);
+    return new Hold(claim);
+  }
+
+  /**
+   * @param {Claim} claim
+   * @param {AbortSignal} [signal]
+   */
+  async #decide(claim, signal) {
     signal?.throwIfAborted();
     this.#claims.add(claim);
-    if (claim.target === "key") for (const { writes } of enclosingBlocks()) writes.addKey(claim);
+    const isWrite = claim.target === "key" || claim instanceof KeptKey;
+    if (isWrite) for (const { writes } of enclosingBlocks()) writes.addKey(claim);
     const cancel = () => this.#claims.cancel(claim);
     signal?.addEventListener("abort", cancel);
     await claim.decided.fired;
     signal?.removeEventListener("abort", cancel);
-    const mayHaveWritten = claim.target === "key" && claim.asked > 0;
+    const mayHaveWritten = isWrite && claim.asked > 0;
     // Programs compare the error with the reason of their signal, so it cannot be a copy.
     if (signal?.aborted && mayHaveWritten) Reflect.set(Object(signal.reason), "maybeApplied", true);
     signal?.throwIfAborted();
-    if (!claim.granted) throw mayHaveWritten && claim.error ? asMaybeApplied(claim.error) : claim.error;
-    return new Hold(claim);
+    if (claim instanceof KeptKey ? claim.isConfirmed : claim.granted) return;
+    throw mayHaveWritten && claim.error ? asMaybeApplied(claim.error) : claim.error;
   }
 
   /**

@@ -24,7 +24,7 @@ export class SynodError extends Error {
 /** The lock or leadership was not granted in time. */
 export class LockTimeout extends SynodError {}
 
-/** A key was not located in time. The reason is NO_OWNER, NO_QUORUM or NOT_LOCAL. */
+/** A key was not located in time. The reason is NO_OWNER, NO_QUORUM, NOT_LOCAL, or that of a limit. */
 export class LocateTimeout extends SynodError {}
 
 /** The lock or leadership is no longer held. Stop the work that depends on it. */
@@ -84,7 +84,7 @@ export function notGranted(name, waitMs, obstacle) {
  * @param {SynodError} error
  */
 export function keepsTrying({ name, target }, error) {
-  if (target === "key") return `The registration of "${name}" has failed, and keeps trying. ${error.message}`;
+  if (target === "registration") return `The registration of "${name}" has failed, and keeps trying. ${error.message}`;
   return `The ${target === "job" ? "job" : "replica of the group"} "${name}" does not run, and keeps trying. ${error.message}`;
 }
 

@@ -154,7 +154,7 @@ export class Group {
     const { claims, follow, timeoutMs } = this.#client;
     const { waitMs = timeoutMs, localOnly = false, signal } = readOptions("locate", options, arguments[2]);
     checkWait(waitMs, "the timeoutMs of the client");
-    const locator = claims.locators.get(this.name) ?? new Locator(claims, this.name, (onRetry) => follow(confirmations, { onRetry }));
+    const locator = claims.locators.get(this.name) ?? new Locator(claims, this.name, (onRetry) => follow(confirmations, { onRetry, isShared: true }));
     claims.locators.set(this.name, locator);
     return locator.locate(checksum(key), { waitMs, localOnly, signal });
   }

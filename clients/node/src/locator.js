@@ -163,8 +163,8 @@ export class Locator {
     if (localOnly) return new LocateTimeout(`${start}: its shard does not run in this process. Let the sender locate it again.`, "NOT_LOCAL");
     const cause = this.#obstacle;
     if (cause || !this.#view) {
-      const message = `${start}: no quorum has confirmed the owners. ${cause?.message ?? "Wait longer, and check the sidecar."}`;
-      return new LocateTimeout(message, "NO_QUORUM", { unavailable: true, cause });
+      const message = `${start}: the owners are not known. ${cause?.message ?? "No quorum has confirmed them. Wait longer, and check the sidecar."}`;
+      return new LocateTimeout(message, ...this.#whyUnknown());
     }
     if (!this.#view.replicas.some((replica) => replica.shardCount && !replica.leaving)) {
       return new LocateTimeout(`${start}: the group has no replica with shards. Check its name and namespace, and that a replica calls run().`, "NO_OWNER");
@@ -221,7 +221,16 @@ export class Locator {
   #endOf(number) {
     if (this.#claims.closed) return closed();
     if (this.#view) return new SynodError(`Shard ${number} of "${this.#name}" has left its owner. Locate the key again.`, "MOVED");
-    const message = `No quorum has confirmed the owners in the group "${this.#name}" for ${this.#trustMs} ms. Locate the key again.`;
-    return new SynodError(message, "NO_QUORUM", { unavailable: true, cause: this.#obstacle });
+    const message = `The owners in the group "${this.#name}" were not confirmed for ${this.#trustMs} ms. Locate the key again.`;
+    return new SynodError(message, ...this.#whyUnknown());
+  }
+
+  /**
+   * Blames the quorum only if the sidecar has named no other cause, such as a limit.
+   * @returns {[string, { unavailable: boolean, cause: unknown }]}
+   */
+  #whyUnknown() {
+    const cause = this.#obstacle;
+    return cause && !cause.unavailable ? [cause.reason, { unavailable: false, cause }] : ["NO_QUORUM", { unavailable: true, cause }];
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { closed, fromSidecar, isTemporary, SynodError } from "./errors.js";
 import { Guarantee } from "./guarantee.js";
+import { KeptKey } from "./registration.js";
 import { Resumption } from "./resumption.js";
 import { RETRY_MS, SILENCE_MS } from "./sidecar.js";
 import { Stream, Witness } from "./stream.js";
@@ -14,8 +15,7 @@ import { Alarm, atMost, event } from "./waiting.js";
  * @property {() => boolean} hasWaits
  * @property {() => void} ready the session accepts more claims
  * @property {(count: number) => void} space the sidecar may have space for this number of refused claims
- * @property {() => void} steady the session has been guaranteed for one TTL
- * @property {(claim: Claim) => void} granted
+ * @property {(claim: Claim) => void} granted also at the first answer of a registration
  * @property {(claim: Claim, error: SynodError) => void} refused
  * @property {(error: SynodError, waits: Claim[]) => void} givenUp
  */
@@ -25,10 +25,8 @@ const BURST = 128;
 const CLOSE_MS = 2000;
 /** A new session waits for the disks of the members. */
 const OPEN_MS = 30_000;
-/** Two for each session. Even earlier sessions have probably expired. */
-const SESSION_IDS_MAX = 128;
 /** A key that ends for these reasons had been stored, even if it was not granted. */
-export const CHANGED = ["REPLACED", "DELETED"];
+const CHANGED = ["REPLACED", "DELETED"];
 
 /**
  * One session on one stream Hold. When the stream fails, the session is given up: its holds are lost, and it is closed
@@ -48,12 +46,6 @@ export class Session {
   #pingMs;
   #pings;
   #expiry = new Alarm();
-  #steadiness = new Alarm();
-  /**
-   * The registrations whose keys may be bound to this session.
-   * @type {Set<object>}
-   */
-  #pins = new Set();
   /** The secret key, while the session needs to be closed. */
   #key = "0";
   #secret = "";
@@ -69,6 +61,11 @@ export class Session {
   #emptied = event();
   /** @type {Map<number, Claim>} */
   claims = new Map();
+  /**
+   * After a loss: the registrations whose keys may still be bound to it.
+   * @type {Set<KeptKey>}
+   */
+  pins = new Set();
   opened = false;
   number = "";
   /**
@@ -131,13 +128,15 @@ export class Session {
     claim.session = this;
     claim.id = ++this.#lastId;
     claim.asked++;
-    if (claim.keeper) {
-      this.#pins.add(claim.keeper);
-      claim.keeper.sessionIds = [...new Set([...claim.keeper.sessionIds, this.number, this.#key])].slice(-SESSION_IDS_MAX);
-    }
     this.claims.set(claim.id, claim);
-    this.#send({ hold: { id: claim.id, ...claim.request, wait, bearerToken, jobControl: claim.isJob || undefined } });
+    const request = claim instanceof KeptKey ? claim.newRequest() : claim.request;
+    this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl: claim.isJob || undefined } });
     if (!--this.#credit) this.#ping();
+  }
+
+  /** @param {KeptKey} claim */
+  set({ id, value, version }) {
+    this.#send({ set: { id, value, version } });
   }
 
   /** @param {Claim} claim */
@@ -148,17 +147,16 @@ export class Session {
     if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
     // The grant of a job may be on its way, so its drop is always awaited. A group can be joined again only after it.
     const isPlace = claim.target === "group";
-    const awaited = claim.isJob || isPlace ? !this.#failure : (claim.granted || claim.keeper) && this.#guaranteed;
+    const awaited = claim.isJob || isPlace ? !this.#failure : (claim.granted || claim instanceof KeptKey) && this.#guaranteed;
     if (!awaited || claim.revoked) return this.#forget(claim);
     const leaveMs = isPlace ? Math.max(this.ttlMs, claim.finishWithinMs) : 0;
     claim.alarm.set(this.#sidecar.timeoutMs + leaveMs, () => this.#forget(claim), false);
     this.adjustRef();
   }
 
-  /** @param {object} [keeper] by default, all */
-  unpin(keeper) {
-    if (keeper) this.#pins.delete(keeper);
-    else this.#pins.clear();
+  /** @param {KeptKey} claim */
+  unpin(claim) {
+    this.pins.delete(claim);
     this.#retireIfEmpty();
   }
 
@@ -207,10 +205,10 @@ export class Session {
   }
 
   /** @param {any} message */
-  #receive({ opened, pong, granted, ended, stop, warning, wake }) {
+  #receive({ opened, pong, granted, ended, stop, warning, wake, registered }) {
     this.#silentMs = 0;
     this.leftMs(); // first, so that a late pong cannot revive a hold
-    const known = this.claims.get(Number((granted ?? ended ?? stop)?.id));
+    const known = this.claims.get(Number((granted ?? ended ?? stop ?? registered)?.id));
     if (opened) {
       this.opened = true;
       this.#silentMsMax = SILENCE_MS;
@@ -220,7 +218,6 @@ export class Session {
       this.#listener.ready();
     } else if (pong) {
       this.#guarantee.pong(Number(pong.sequence), parseFloat(pong.guaranteedFor) * 1000);
-      if (!this.#guaranteed) this.#steadiness.set(this.ttlMs, this.#listener.steady, false);
       this.#guaranteed = true;
       this.#awaitExpiry();
       for (const claim of this.claims.values()) this.#handOut(claim);
@@ -229,6 +226,9 @@ export class Session {
     } else if (granted && known) {
       known.token = BigInt(granted.fencingToken);
       known.grant = granted;
+      this.#handOut(known);
+    } else if (registered && known instanceof KeptKey) {
+      known.report(registered.stored, Number(registered.version), registered.error && fromSidecar(registered.error));
       this.#handOut(known);
     } else if (stop && known?.place) {
       known.move();
@@ -259,8 +259,10 @@ export class Session {
 
   /** @param {Claim} claim */
   #handOut(claim) {
-    if (!claim.token || claim.granted || !this.leftMs() || claim.ended) return;
-    claim.granted = true;
+    const isKey = claim instanceof KeptKey;
+    if (!(isKey ? claim.answered && !claim.isConfirmed : claim.token) || claim.granted || !this.leftMs() || claim.ended) return;
+    if (isKey) claim.isConfirmed = true;
+    else claim.granted = true;
     claim.alarm.clear();
     claim.decided.fire();
     this.#listener.granted(claim);
@@ -275,12 +277,10 @@ export class Session {
   /** @param {SynodError} error */
   #loseAll(error) {
     this.#guaranteed = false;
-    this.#steadiness.clear();
     this.loss = error;
     for (const claim of [...this.claims.values()]) {
       if (claim.dropped) this.#forget(claim);
       else if (claim.granted) this.#lose(claim, error);
-      if (claim.keeper && this.#failure) claim.drop(); // only its pin keeps the session now
     }
     this.adjustRef();
   }
@@ -292,8 +292,8 @@ export class Session {
   #lose(claim, error) {
     if (claim.ended) return;
     claim.end(error);
-    // One line is enough for all shards of a replica, and a registration writes its own.
-    if (!claim.place?.error && !claim.keeper) this.#settings.log(`${claim.error?.message}`);
+    // One line is enough for all shards of a replica.
+    if (!claim.place?.error) this.#settings.log(`${claim.error?.message}`);
   }
 
   /** @param {Claim} claim a wait, which may be sent again */
@@ -315,7 +315,7 @@ export class Session {
   #retireIfEmpty() {
     if (!this.#failure) return;
     if (!this.#hasWork()) this.#resumption?.stop();
-    if (!this.claims.size && !this.#pins.size) this.#emptied.fire();
+    if (!this.claims.size && !this.pins.size) this.#emptied.fire();
   }
 
   #hasWork() {
@@ -333,6 +333,7 @@ export class Session {
     this.#failure = this.#sidecar.failure(cause);
     this.#expiry.clear();
     const waits = [...this.claims.values()].filter((claim) => !claim.granted && !claim.dropped);
+    for (const claim of waits) if (claim instanceof KeptKey) claim.lose(this);
     for (const claim of waits) this.#detach(claim);
     this.#listener.givenUp(this.#failure, waits);
     this.#loseAll(this.#failure);

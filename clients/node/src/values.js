@@ -92,7 +92,7 @@ const PAGE_KEYS = 1000;
  */
 /** @typedef {{ succeeded: boolean, results: Result[], revision: bigint }} CommitResult */
 
-/** @typedef {WatchOptions & { onRetry?: (error: SynodError) => void }} FollowOptions */
+/** @typedef {WatchOptions & { isShared?: boolean, onRetry?: (error: SynodError) => void }} FollowOptions */
 /**
  * What the client offers to its calls for values. Programs do not use it.
  * @typedef {object} Connection

@@ -22,8 +22,9 @@ const BUSY_MS_MAX = 10;
  * @param {(error: SynodError) => void} [options.onRetry]
  * @param {(message: string) => void} options.log
  * @param {() => bigint} [options.position]
+ * @param {Pick<import("./sidecar.js").Sidecar, "stream">} options.source opens the streams
  */
-export async function* follow(sidecar, path, read, { signal, onCurrent, onRetry, log, position }) {
+export async function* follow(sidecar, path, read, { signal, onCurrent, onRetry, log, position, source }) {
   if (sidecar.startup.lasts) await sidecar.startup.wait(signal);
   const deadline = performance.now() + sidecar.timeoutMs;
   const leftMs = () => (sidecar.reached ? Infinity : deadline - performance.now());
@@ -34,7 +35,7 @@ export async function* follow(sidecar, path, read, { signal, onCurrent, onRetry,
     let current = false;
     const start = position ? `&start_revision=${position()}` : "";
     // The errors of `onCurrent` must not look like those of the stream.
-    const states = untilError(read(withPauses(sidecar.stream(path + start, Math.max(1, leftMs()), signal))), (error) => {
+    const states = untilError(read(withPauses(source.stream(path + start, Math.max(1, leftMs()), signal))), (error) => {
       cause = error;
     });
     try {

@@ -61,6 +61,7 @@ export function finishAtTermination(claims) {
 }
 
 function terminate() {
+  for (const claims of finishing) claims.endServing(); // a listener of the application may need long
   if (process.listenerCount("SIGTERM") > 1) return void process.off("SIGTERM", terminate);
   void Promise.all([...finishing].map((claims) => claims.close({ exiting: true }))).then(() => process.exit(TERMINATED));
 }

@@ -27,7 +27,7 @@ test("a registration changes its value without a gap, and the last value wins", 
   await registration[Symbol.asyncDispose]();
   assert.equal(registration.isRegistered, false);
   await assert.rejects(registration.set("d"), { code: "CLIENT_CLOSED" });
-  assert.equal(await history(start), "start a c -");
+  assert.match(await history(start), /^start a( b)? c -$/);
   assert.deepEqual(logged, []);
 });
 
@@ -69,20 +69,8 @@ test("a registration leaves its key to a process that has bound it, also during 
   await registration.close();
 });
 
-test("set leaves the key to another process before the notice of that has arrived", async (t) => {
-  const proxy = await startProxy(t);
-  const registration = await proxy.client({ ttlMs }).register("k", "a");
-  proxy.silence();
-  const rival = await synod.bind("k", "rival");
-  assert.ok(registration.isRegistered);
-  await registration.set("b");
-  assert.ok(rival.held && !registration.isRegistered);
-  proxy.cut();
-  await Promise.all([registration.close(), rival.release()]);
-});
-
 for (const [hasRival, expected] of [[false, "start a b"], [true, "start a rival"]]) {
-  test(`a set whose session is given up reads the key again: ${expected}`, async (t) => {
+  test(`a set whose session is given up continues in the next one: ${expected}`, async (t) => {
     const proxy = await startProxy(t);
     const start = await synod.put("k", "start");
     const client = proxy.client({ ttlMs });
@@ -90,7 +78,7 @@ for (const [hasRival, expected] of [[false, "start a b"], [true, "start a rival"
     proxy.silence();
     const writes = t.mock.method(Socket.prototype, "write");
     const changed = registration.set("b");
-    await until(() => writes.mock.calls.some(({ arguments: [line] }) => `${line}`.startsWith('{"hold"')));
+    await until(() => writes.mock.calls.some(({ arguments: [line] }) => `${line}`.startsWith('{"set"')));
     if (hasRival) await synod.bind("k", "rival");
     proxy.cut();
     await changed;
@@ -118,14 +106,15 @@ test("the loss of a block reports its writes through a bound key", async () => {
 });
 
 test("a timeout of set reports the last refusal", async (t) => {
-  const { client, hold, grant, end } = await startScript(t);
+  const { client, hold, next, send } = await startScript(t);
   const registered = client.register("k", "a");
-  grant(await hold());
+  send({ registered: { id: await hold(), stored: true, version: "1" } });
   const registration = await registered;
   const timers = t.mock.method(globalThis, "setTimeout");
   const changed = assert.rejects(registration.set("b"), { code: "OVERLOADED", maybeApplied: true });
-  end(await hold(), "OVERLOADED", "RESOURCE_EXHAUSTED");
-  await until(() => logged.length);
+  const error = { reason: "OVERLOADED", code: "RESOURCE_EXHAUSTED", message: "" };
+  send({ registered: { id: (await next()).set.id, stored: false, version: "1", error } });
+  await until(() => !registration.isRegistered);
   timers.mock.calls.find(({ arguments: [, ms] }) => ms === PATIENCE_MS).arguments[0]();
   await changed;
   await client.close();
@@ -140,15 +129,44 @@ test("a registration returns after its session has ended", async () => {
   await synod.close({ force: true });
 });
 
-test("a key that is deleted before its grant counts as stored, and a refusal is tried again", async (t) => {
-  const { client, hold, grant, end } = await startScript(t);
+test("a refusal after the first answer is logged once, and tried again", async (t) => {
+  const { client, hold, send, end } = await startScript(t, { ttlMs: 1000 });
   const registered = client.register("k", "a");
-  end(await hold(), "DELETED", "FAILED_PRECONDITION");
+  const first = await hold();
+  send({ registered: { id: first, stored: false, version: "1" } });
   const registration = await registered;
-  for (let i = 0; i < 2; i++) end(await hold(), "PERMISSION_DENIED", "PERMISSION_DENIED");
-  grant(await hold());
+  end(first, "PERMISSION_DENIED", "PERMISSION_DENIED");
+  end(await hold(), "PERMISSION_DENIED", "PERMISSION_DENIED");
+  send({ registered: { id: await hold(), stored: true, version: "1" } });
   await until(() => registration.isRegistered);
   assert.equal(logged.filter((line) => line.includes("keeps trying")).length, 1);
+  await client.close();
+});
+
+test("the key of a server goes at SIGTERM, even if the server goes on", async () => {
+  const program = `import { Client } from "@synod/client";
+    import { setTimeout as sleep } from "node:timers/promises";
+    const synod = new Client();
+    process.on("SIGTERM", () => {});
+    await synod.register("server", "", { whileReady: true });
+    await synod.register("plain", "");
+    process.kill(process.pid);
+    while (await synod.get("server")) await sleep(10);
+    console.log(Boolean(await synod.get("plain")));
+    await synod.close();`;
+  assert.equal(await run("module", program), "true\n");
+});
+
+test("caches and located groups share connections", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client();
+  const caches = await Promise.all(Array.from({ length: 300 }, (_, i) => client.cache(`p/${i}/`)));
+  for (let i = 0; i < 20; i++) await assert.rejects(client.group(`g${i}`).locate("k", { waitMs: 0 }), { name: "LocateTimeout" });
+  await assert.rejects(client.cache("a b"), { code: "NAME_INVALID" });
+  await caches[1].close();
+  await Promise.all([synod.put("p/0/a", "first"), synod.put("p/299/a", "last")]);
+  await until(() => caches[0].get("p/0/a") && caches[299].get("p/299/a"));
+  assert.equal(proxy.sent.match(/^GET /gm).length, 2);
   await client.close();
 });
 

@@ -434,8 +434,9 @@ def obey(verb, id, *words):
             in_thread(id, values.keep(id, partial(clients[client].lock_all, names, wait=wait, shared=shared), emit))
         case "bind", (client, key, data):
             in_thread(id, values.keep(id, partial(clients[client].bind, key, values.text(data)), emit))
-        case "register", (client, key, data):
-            in_thread(id, values.use(id, partial(clients[client].register, key, values.text(data)), emit))
+        case "register", (client, key, data, *form):
+            register = partial(clients[client].register, key, values.text(data), while_ready=form == ["ready"])
+            in_thread(id, values.use(id, register, emit))
         case "cache", (client, prefix, *initial):
             options = {"initial": dict(each.split("=") for each in initial)} if initial else {}
             options["on_change"] = lambda view: len(view) <= values.VIEW_KEYS_MAX and show(id, view)

@@ -220,6 +220,10 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
         case "set", (id, data):
             await (grants[id].set_async(text(data)) if with_asyncio else asyncio.to_thread(grants[id].set, text(data)))
             return ""
+        case "registrations", (prefix, count):
+            for each in [await call("register", f"{prefix}{i}", "") for i in range(int(count))]:
+                await each.close_async()
+            return ""
         case "registered", (id,):
             return str(grants[id].is_registered).lower()
         case "cached", (id,):

@@ -150,7 +150,7 @@ class Script:
                 self._socket = connection
                 connection.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: synod-hold\r\n\r\n")
                 self._serve_stream(lines)
-            elif start:  # a registration reads its key before a put, and finds none
+            elif start:
                 body = json.loads(lines.read(int(headers["Content-Length"])))
                 self.calls.append((start.split()[1].rpartition("/")[2], body))
                 connection.sendall(b'HTTP/1.1 200 OK\r\nContent-Length: 15\r\n\r\n{"found":false}')

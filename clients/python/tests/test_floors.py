@@ -13,7 +13,7 @@ FLOORS = {
     "errors and time": "_errors _waiting _guarantee _pulse _turns",
     "the connection": "_startup _sidecar _arguments",
     "the session": "_claim _threads _stream _stuck _retirement _session",
-    "holds and calls": "_hold _decorator _work _calls _watch _snapshot _candidate _fences _transaction",
+    "holds and calls": "_hold _decorator _work _calls _shared_watches _watch _snapshot _candidate _fences _transaction",
     "features": "_job _view _membership _locator _group _bound_key _cache _registration _update",
     "the client": "_values _writes _client __init__ pytest_plugin",
 }

@@ -1,13 +1,15 @@
 """What is special to Python in registrations and caches. tests/clients has their rules, and an outage."""
 
 import asyncio
+import subprocess
+import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from support import PATIENCE, Proxy, Script, run, until
 
-from synod_client import Client, InvalidArgument, RevisionCompacted, SynodError, Unavailable, _watch
+from synod_client import Client, InvalidArgument, LocateTimeout, RevisionCompacted, SynodError, Unavailable, _watch
 
 
 def test_a_new_session_binds_the_key_before_the_previous_one_is_closed(synod):
@@ -36,33 +38,78 @@ def test_a_value_is_kept_after_the_timeout_of_set(synod, monkeypatch):
         until(lambda: (value := synod.get("k")) and value.data == b"2")
 
 
-def test_a_refused_value_leaves_the_previous_one_bound_and_is_tried_again():
+def scripted(script, pool):
+    registering = pool.submit(script.client.register, "k", "1")
+    script.send(registered={"id": script.hold(), "stored": True, "version": "1"})
+    return registering.result(PATIENCE)
+
+
+def refuse_set(script, version, reason):
+    error = {"reason": reason, "code": "RESOURCE_EXHAUSTED", "message": ""}
+    id = script.requests.get(timeout=PATIENCE)["set"]["id"]
+    script.send(registered={"id": id, "stored": True, "version": version, "error": error})
+
+
+def test_set_reports_a_refusal_and_the_previous_value_stays():
     script = Script()
-    with ThreadPoolExecutor() as pool, script.client as client:
-        registering = pool.submit(client.register, "k", "1")
-        first = script.grant(script.hold())
-        registration = registering.result(PATIENCE)
+    with ThreadPoolExecutor() as pool, script.client:
+        registration = scripted(script, pool)
         setting = pool.submit(registration.set, "2")
-        script.end(script.hold(), "STATE_QUOTA", "RESOURCE_EXHAUSTED")
+        refuse_set(script, "2", "STATE_QUOTA")
         assert setting.exception(PATIENCE).reason == "STATE_QUOTA"
         assert registration.is_registered
-        script.grant(script.hold())
-        assert script.requests.get(timeout=PATIENCE) == {"drop": {"id": first}}
 
 
 def test_set_reports_the_last_refusal_at_its_timeout(monkeypatch):
     script = Script()
     with ThreadPoolExecutor() as pool, script.client as client:
-        registering = pool.submit(client.register, "k", "1")
-        script.grant(script.hold())
-        registration = registering.result(PATIENCE)
+        registration = scripted(script, pool)
         pool.submit(registration.set, "2")
-        script.end(script.hold(), "OVERLOADED", "RESOURCE_EXHAUSTED")
-        script.hold()
+        refuse_set(script, "1", "OVERLOADED")
+        until(lambda: registration._claim.refusal)
         monkeypatch.setattr(client._session().sidecar, "timeout", 0.1)
         with pytest.raises(SynodError) as raised:
             registration.set("3")
         assert (raised.value.reason, raised.value.maybe_applied) == ("OVERLOADED", True)
+
+
+def test_a_refusal_in_the_next_session_is_logged_and_tried_again(caplog):
+    script = Script(ttl=10)
+    with ThreadPoolExecutor() as pool, script.client:
+        registration = scripted(script, pool)
+        script.cut()
+        for _ in range(2):
+            script.end(script.hold(), "PERMISSION_DENIED", "PERMISSION_DENIED")
+        script.send(registered={"id": script.hold(), "stored": True, "version": "1"})
+        until(lambda: registration.is_registered)
+        assert caplog.text.count("keeps trying") == 1
+
+
+def test_registrations_need_no_thread_each(synod):
+    synod.register("first", "")
+    before = threading.active_count()
+    for number in range(30):
+        synod.register(f"k/{number}", "")
+    assert threading.active_count() < before + 10
+
+
+@pytest.mark.parametrize("has_handler", [False, True])
+def test_the_key_of_a_server_goes_at_sigterm_even_if_the_server_goes_on(synod, has_handler):
+    program = f"""
+import os, signal, threading, time
+from synod_client import Client
+
+synod, stopping = Client(), threading.Event()
+if {has_handler}:
+    signal.signal(signal.SIGTERM, lambda *_: stopping.set())
+synod.register("server", "", while_ready=True), synod.register("plain", "")
+os.kill(os.getpid(), signal.SIGTERM)
+while not stopping.is_set() or synod.keys() != ["plain"]:
+    time.sleep(0.01)
+"""
+    status = subprocess.run([sys.executable, "-c", program], timeout=PATIENCE, check=False).returncode
+    assert status == (0 if has_handler else 143)
+    assert not synod.get("server")
 
 
 @pytest.mark.parametrize("is_cut_off", [False, True])
@@ -74,31 +121,26 @@ def test_a_replaced_process_leaves_the_key_alone_until_it_is_free(synod, caplog,
             proxy.cut()
         with synod.register("k", "new"):
             proxy.down = False
-            until(lambda: "waits until it is free" in caplog.text)
+            until(lambda: "when it is free" in caplog.text)
             old.set("draining")
             assert (synod.get("k").data, old.is_registered) == (b"new", False)
         until(lambda: old.is_registered)
         assert synod.get("k").data == b"draining"
 
 
-def test_set_leaves_the_key_to_another_process_before_the_notice_of_that_has_arrived(synod):
+def test_caches_and_located_groups_share_connections(synod):
     proxy = Proxy()
-    with Client(proxy.endpoint, ttl=3600) as client, client.register("k", "old") as old:
-        old.set("busy")
-        proxy.silence()
-        with synod.register("k", "new"):
-            assert old.is_registered
-            old.set("draining")
-            assert (synod.get("k").data, old.is_registered) == (b"new", False)
-            proxy.cut()
-
-
-def test_a_key_that_is_replaced_before_its_grant_is_no_error():
-    script = Script()
-    with ThreadPoolExecutor() as pool, script.client as client:
-        registering = pool.submit(client.register, "k", "1")
-        script.end(script.hold(), "REPLACED", "FAILED_PRECONDITION")
-        assert not registering.result(PATIENCE).is_registered
+    with Client(proxy.endpoint) as client:
+        caches = [client.cache(f"p/{number}/") for number in range(300)]
+        for number in range(20):
+            with pytest.raises(LocateTimeout):
+                client.group(f"g{number}").locate("k", wait=0)
+        with pytest.raises(InvalidArgument):
+            client.cache("a b")
+        caches[1].close()
+        synod.put("p/0/a", "first"), synod.put("p/299/a", "last")
+        until(lambda: caches[0].get("p/0/a") and caches[299].get("p/299/a"))
+        assert len(proxy._sockets) // 2 < 10
 
 
 def test_a_cache_outlasts_an_outage_and_the_errors_of_on_change(synod, caplog):

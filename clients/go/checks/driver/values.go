@@ -319,6 +319,15 @@ func value(ctx context.Context, c *synod.Client, verb string, words []string) (s
 		}), nil
 	case "set":
 		return "", granted[*synod.Registration](key).Set(ctx, []byte(text(words[1])))
+	case "registrations":
+		for i := range number(words[1]) {
+			registration, err := c.Register(ctx, fmt.Sprint(key, i), nil)
+			if err != nil {
+				return "", err
+			}
+			defer registration.Close()
+		}
+		return "", nil
 	case "registered":
 		return fmt.Sprint(granted[*synod.Registration](key).IsRegistered()), nil
 	case "cached":
@@ -386,7 +395,11 @@ func obeyForValues(ctx context.Context, c *synod.Client, words []string) {
 		}
 		report(id, err, nil)
 	case "register":
-		registration, err := c.Register(ctx, words[3], []byte(text(words[4])))
+		register := c.Register
+		if len(words) > 5 && words[5] == "ready" {
+			register = c.RegisterWhileReady
+		}
+		registration, err := register(ctx, words[3], []byte(text(words[4])))
 		closeAtEnd(ctx, id, registration, err)
 	case "cache":
 		cache, err := openCache(ctx, c, text(words[3]), words[4])

@@ -100,13 +100,13 @@ def checked_wait(wait: float | None) -> float | None:
     return wait
 
 
-def _checked_shared(shared: bool | None) -> bool:
-    require(shared is None or type(shared) is bool, f"shared is {shared!r:.80}; use True or False")
-    return bool(shared)
+def checked_flag(name: str, flag: bool | None) -> bool:
+    require(flag is None or type(flag) is bool, f"{name} is {flag!r:.80}; use True or False")
+    return bool(flag)
 
 
 def lock_request(name: str, shared: bool, permits: int | None) -> Message:
-    request: Message = {"lock": checked_name(name), "shared": _checked_shared(shared)}
+    request: Message = {"lock": checked_name(name), "shared": checked_flag("shared", shared)}
     if permits is not None:
         require(type(permits) is int and 1 <= permits <= 65536, f"permits is {permits!r}; allowed: 1 to 65536")
         request["permits"] = permits
@@ -118,7 +118,7 @@ def lock_set_request(names: Iterable[str], shared: bool) -> Message:
     require(isinstance(names, Iterable) and not isinstance(names, str), f"the names are {names!r:.80}; use a list")
     unique = sorted(set(map(checked_name, names)))
     require(1 <= len(unique) <= _LOCKS_MAX, f"the set of locks has {len(unique)} names; allowed: 1 to 16")
-    return {"locks": {"names": unique}, "shared": _checked_shared(shared)}
+    return {"locks": {"names": unique}, "shared": checked_flag("shared", shared)}
 
 
 def key_request(key: str, value: bytes | str) -> Message:

@@ -185,7 +185,7 @@ class Cache(ProcessBound):
 
     def _follow(self) -> None:
         path = self._calls._path("watch", self._prefix)
-        with closing(follow(self._session, path, self._states, on_error=self._interrupt)) as steps:
+        with closing(follow(self._session, path, self._states, on_error=self._interrupt, is_shared=True)) as steps:
             for step in steps:
                 if self._why_over():
                     return

@@ -1,13 +1,14 @@
 """The state of one hold, which the application and the thread of the session share without a mutex."""
 
 import inspect
+import itertools
 import math
 import threading
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 from typing import Literal, NamedTuple
 
-from ._errors import LockLost, SynodError, forked
+from ._errors import BUSY, LockLost, SynodError, forked, is_temporary, log
 from ._guarantee import Guarantee
 from ._sidecar import Message
 from ._waiting import Changes, now
@@ -17,7 +18,7 @@ entered: ContextVar[tuple[Claim, ...]] = ContextVar("synod_entered", default=())
 
 NOT_STARTED, LOST = "JOB_OUTCOME_NOT_STARTED", "JOB_OUTCOME_LOST"
 SUCCEEDED, FAILED = "JOB_OUTCOME_SUCCEEDED", "JOB_OUTCOME_FAILED"
-_KINDS = ("lock", "election", "job", "group", "shardOf", "locks", "key")
+_KINDS = ("lock", "election", "job", "group", "shardOf", "locks", "key", "registration")
 
 
 class Block(NamedTuple):
@@ -52,8 +53,6 @@ class Claim:
         self.place: Claim | None = None  # of a shard: the claim with which its replica has joined the group
         self.writes: set[object] = set()  # the calls of its block that are under way, and may write
         self.has_written = False  # such a call has succeeded, or its outcome is unknown
-        # Of a registration: whether its put may be sent now, in the session with this number and key.
-        self.admit: Callable[[int, int], bool] | None = None
         # A block of a candidate has a claim that is a part of the leadership, and that the sidecar does not know.
         self.whole: Claim | None = None
         self.parts: set[Claim] = set()
@@ -76,11 +75,6 @@ class Claim:
     @property
     def is_job(self) -> bool:
         return self.kind == "job"
-
-    @property
-    def is_registration(self) -> bool:
-        """Whether its key must stay after a loss, until the next claim has bound it."""
-        return self.admit is not None
 
     @property
     def is_assigned(self) -> bool:
@@ -124,6 +118,20 @@ class Claim:
         """Whether its block or one of `threads` runs. Without a block, it is in use until the program releases it."""
         is_open = self.granted and not self.released and (not self.block or bool(self.block.statement()))
         return is_open or bool(self.threads)  # in this order, because the block adds them before it ends
+
+    @property
+    def queue(self) -> object:
+        """A claim that tries only once must not stand behind claims that wait.
+
+        Exclusive sets with the same first lock wait for each other. Shared ones do not.
+        """
+        is_exclusive_set = self.kind == "locks" and not self.request["shared"]
+        name = self.request["locks"]["names"][0] if is_exclusive_set else self.name
+        return name, self.kind, self.wait == 0
+
+    def keeps_trying(self, error: SynodError) -> bool:
+        """Whether it is asked for again after this error, even if that is not temporary."""
+        return False
 
     def tokens(self) -> list[tuple[str, int]]:
         """The name and the fencing token of each lock or leadership that it was granted."""
@@ -198,6 +206,74 @@ class Claim:
 
     def _is_relied_on(self, time: float) -> bool:
         return time < self.relied_until and not self.released and not self.forced
+
+
+class KeptKey(Claim):
+    """The claim of a registration. It is never granted; the sidecar reports its state instead."""
+
+    def __init__(self, key: str, value: str, wait: float | None, while_ready: bool) -> None:
+        super().__init__(key, {"registration": {}}, wait)
+        self.while_ready = while_ready
+        self._versions = itertools.count(2)
+        self._values = {1: value}  # by version; only the latest one counts
+        # Set by the session:
+        self.sent_version = 0
+        self.answer: tuple[int, SynodError | None] = 0, None  # the latest version with an answer, and its refusal
+        self.asked_under: Guarantee | None = None  # that of the session in which it was last asked for
+        self.stored_under: Guarantee | None = None  # the same, while that session has the key
+        self._lacks_key = False  # that session has answered, and not stored the key
+        # The number and the key of each lost session that may have the key, and so must not be closed.
+        self.lost_sessions: list[tuple[int, int]] = []
+
+    def set(self, value: str) -> int:
+        """Returns the version of the value. If threads race, the higher version wins."""
+        version = next(self._versions)
+        self._values[version] = value
+        for earlier in sorted(self._values.copy())[:-1]:
+            self._values.pop(earlier, None)
+        return version
+
+    def latest(self) -> tuple[int, str]:
+        return max(self._values.copy().items())
+
+    def new_request(self, guarantee: Guarantee) -> Message:
+        self.asked_under, self._lacks_key, (self.sent_version, value) = guarantee, False, self.latest()
+        target = {"key": self.name, "whileReady": self.while_ready, "version": self.sent_version}
+        previous = [str(each) for ids in self.lost_sessions for each in ids]
+        return {
+            "registration": target | {"continues": self.answer[0] > 0, "previousSessions": previous},
+            "value": value,
+        }
+
+    def send_value(self, send: Callable[[Message], None]) -> None:
+        version, value = self.latest()
+        if version > self.sent_version:
+            send({"set": {"id": self.id, "value": value, "version": version}})
+            self.sent_version = version
+
+    def keeps_trying(self, error: SynodError) -> bool:
+        """No error ends a registration after register() has returned. Each new refusal is logged."""
+        if not self.answer[0]:
+            return False
+        if (error.reason in BUSY or not is_temporary(error)) and error.reason != getattr(self.refusal, "reason", ""):
+            log.warning("The registration of the key %r has failed, and keeps trying. %s", self.name, error)
+        self.refusal = error
+        return True
+
+    def report_state(self, is_stored: bool, version: int, error: SynodError | None) -> None:
+        self.stored_under, self.refusal = self.asked_under if is_stored else None, error
+        if version:
+            self.lost_sessions, self._lacks_key = [], not is_stored
+        if version > self.answer[0]:
+            self.answer = version, error
+        self.changes.notify()
+
+    def lose_session(self, number: int, key: int) -> None:
+        """Even earlier sessions have probably expired."""
+        self.stored_under = None
+        if not self._lacks_key:
+            self.lost_sessions = [*self.lost_sessions[-7:], (number, key)]
+        self.changes.notify()
 
 
 def may_wait_for(claims: Iterable[Claim], blocking: bool) -> bool:

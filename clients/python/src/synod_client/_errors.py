@@ -20,7 +20,7 @@ class LockTimeout(SynodError, TimeoutError):
 
 
 class LocateTimeout(SynodError, TimeoutError):
-    """A key was not located in time. The reason is NO_OWNER, NO_QUORUM or NOT_LOCAL."""
+    """A key was not located in time. The reason is NO_OWNER, NO_QUORUM, NOT_LOCAL, or that of a limit."""
 
 
 class LockLost(SynodError):

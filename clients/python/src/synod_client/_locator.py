@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from ._errors import LocateTimeout, ProcessBound, SynodError, closed, forked, is_temporary
+from ._errors import LocateTimeout, ProcessBound, SynodError, Unavailable, closed, forked, is_temporary
 from ._membership import Memberships, Shard
 from ._session import Session
 from ._sidecar import Message
@@ -122,8 +122,9 @@ class Locator:
                 why = "this client has not joined the group. Call run() or each() on the same client."
             return LocateTimeout(f"{start}: {why}", "NOT_LOCAL")
         if (obstacle := self._obstacle) or not self._known[0].left():
-            advice = obstacle or "Wait longer, and check the sidecar."
-            return LocateTimeout(f"{start}: no quorum has confirmed the owners. {advice}", "NO_QUORUM")
+            advice = obstacle or "No quorum has confirmed them. Wait longer, and check the sidecar."
+            reason = obstacle.reason if obstacle and not isinstance(obstacle, Unavailable) else "NO_QUORUM"
+            return LocateTimeout(f"{start}: the owners are not known. {advice}", reason)
         if not self._known[1]:
             why = "the group has no replica with shards. Check its name and namespace, and that a replica calls run()."
             return LocateTimeout(f"{start}: {why}", "NO_OWNER")
@@ -152,7 +153,9 @@ class Locator:
             return  # two callers have started a thread
         while not self._is_over():
             try:
-                with closing(follow(self._session, self._path, _confirmed, on_error=self._interrupt)) as steps:
+                with closing(
+                    follow(self._session, self._path, _confirmed, on_error=self._interrupt, is_shared=True)
+                ) as steps:
                     for step in steps:
                         if self._is_over():
                             return

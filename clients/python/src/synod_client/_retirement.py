@@ -3,7 +3,7 @@
 import time
 from typing import Protocol
 
-from ._claim import Claim
+from ._claim import Claim, KeptKey
 from ._errors import BUSY, SynodError, from_sidecar, is_temporary
 from ._sidecar import RETRY_SECONDS, SILENCE_SECONDS, Sidecar
 from ._stream import Stream
@@ -22,7 +22,6 @@ class StreamOwner(Protocol):
     def inherited(self) -> bool: ...
     def awaits_cluster(self) -> bool: ...
     def until_idle(self, claim: Claim) -> float: ...
-    def until_bound_again(self, claim: Claim, lost: float) -> float: ...
 
 
 class Retirement:
@@ -30,7 +29,6 @@ class Retirement:
 
     def __init__(self, session: StreamOwner, stream: Stream) -> None:
         self._session, self._stream = session, stream
-        self._given_up = now()
         self._working = [claim for claim in stream.claims.values() if claim.granted and not claim.dropped]
         self._changes = Changes()
 
@@ -91,12 +89,11 @@ class Retirement:
             stream.disconnect()
 
     def _until_key_unneeded(self, claim: Claim) -> float:
-        if claim.kind != "key" or self._session.inherited():
-            return 0
-        if claim.guarantee is self._stream.guarantee:
-            return self._session.until_idle(claim)
-        # The put of a registration had no answer, so it may have bound the key to this session.
-        return 0 if claim.granted or claim.ended else self._session.until_bound_again(claim, self._given_up)
+        session, stream = self._session, self._stream
+        if isinstance(claim, KeptKey):
+            is_needed = (stream.number, stream.key) in claim.lost_sessions and not claim.ended
+            return session.ttl if is_needed and not session.inherited() else 0
+        return session.until_idle(claim) if claim.kind == "key" else 0
 
     def _close(self) -> None:
         """Closes the session, so that nobody waits for its TTL."""

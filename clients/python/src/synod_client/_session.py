@@ -19,7 +19,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
-from ._claim import Claim, may_wait_for
+from ._claim import Claim, KeptKey, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
 from ._retirement import Retirement
 from ._sidecar import CALLS_MAX, RETRY_SECONDS, SILENCE_SECONDS, Message, Sidecar
@@ -35,6 +35,7 @@ _WAITERS_PER_NAME_MAX = 8
 _ANSWER_SECONDS = 1.5
 # A new session waits for the disks of the members.
 _OPEN_SECONDS = 30
+_REFUSED_SECONDS = 1.0  # the pause after a session was refused, while registrations still need one
 _OWN_REASONS = ("BLOCK_FAILED", "CLIENT_CLOSED", "CANDIDATE_CLOSED")
 
 Waits = Iterator[tuple[Changes, Callable[[], float]]]
@@ -71,7 +72,6 @@ class Session:
         self._sending = False  # the application has the mutex
         self._next_sweep = 0.0
         self._guaranteed = False
-        self._guaranteed_since = 0.0
         _sessions.add(self)
 
     # For the threads of the application.
@@ -163,9 +163,10 @@ class Session:
 
     def until_freed(self, claim: Claim, since: float) -> float:
         """The seconds that a release may still wait for its confirmation."""
-        if claim.freed or not claim.guarantee or claim.has_work() or not self.can_answer():
+        guarantee = claim.asked_under if isinstance(claim, KeptKey) else claim.guarantee
+        if claim.freed or not guarantee or claim.has_work() or not self.can_answer():
             return 0
-        return min(claim.guarantee.left(), since + self.sidecar.timeout - now())
+        return min(guarantee.left(), since + self.sidecar.timeout - now())
 
     def outage(self) -> SynodError | None:
         """Why no claim can be granted at this moment."""
@@ -182,10 +183,20 @@ class Session:
         """Whether it is still in use, and has no guarantee."""
         return not self._guaranteed and not self._is_over()
 
+    def end_serving(self) -> list[Claim]:
+        """Closes the registrations that follow the life of the pod, without blocking."""
+        keys: list[Claim] = [each for each in self._claims.copy() if isinstance(each, KeptKey) and each.while_ready]
+        for claim in keys:
+            claim.released = True
+            self.update(claim)
+        return keys
+
     def end_work(self) -> None:
-        """Ends the jobs and leaves the groups as close() does, and waits for that. Other holds remain."""
+        """Ends the jobs and leaves the groups as close() does, and waits for that. Locks and leaderships remain."""
         claims = [claim for claim in self._all_claims() if claim.is_assigned]
-        for changes, seconds_left in itertools.chain(self._finish_work(), self._await_work(claims)):
+        keys, began = self.end_serving(), now()
+        deletions: Waits = ((each.changes, partial(self.until_freed, each, began)) for each in keys)
+        for changes, seconds_left in itertools.chain(self._finish_work(), self._await_work(claims), deletions):
             changes.wait(seconds_left)
 
     def _all_claims(self) -> list[Claim]:
@@ -262,17 +273,8 @@ class Session:
             return 0
         if claim.kind != "key":
             return self.ping_seconds if claim.has_work() else 0
-        if claim.is_registration:
-            return self.until_bound_again(claim, claim.ended_at)
         is_needed = claim.granted and not claim.released and not self.closed
         return max(0.0, min(claim.ended_at + self.ttl - now(), self.ping_seconds)) if is_needed else 0
-
-    def until_bound_again(self, claim: Claim, lost: float) -> float:
-        """A drop, or the end of its session, would delete the key. Time without a guarantee does not count."""
-        if claim.released or self.closed:
-            return 0
-        since = max(self._guaranteed_since, lost) if self._guaranteed else math.inf
-        return max(0.0, min(since + self.ttl - now(), self.ping_seconds))
 
     def can_answer(self) -> bool:
         """False in a child, and in a signal handler that has interrupted update()."""
@@ -295,17 +297,18 @@ class Session:
             stream.send({"drop": {"id": claim.id, **(claim.report() if claim.is_job or claim.place else {})}})
             claim.dropped = True
             return not stream.unsent
+        if isinstance(claim, KeptKey) and claim.id and stream:
+            claim.send_value(stream.send)
+            return not stream.unsent
         if claim.id or claim not in self._claims or (claim.place and claim.place.ended):
             return False
-        queue = self._queues.setdefault(_queue_of(claim), {})
+        queue = self._queues.setdefault(claim.queue, {})
         queue[claim] = None
         has_turn = claim in itertools.islice(queue, _WAITERS_PER_NAME_MAX)
         if not (has_turn and stream and stream.opened):
             return False
-        if claim.is_registration and not stream.guarantee.left():
-            return False  # a put that hangs in this session could replace the put of the next one
-        if claim.admit and not claim.admit(stream.number, stream.key):
-            return False
+        if isinstance(claim, KeptKey) and not stream.guarantee.left():
+            return False  # so that the key is guaranteed when register() returns
         if not stream.has_room_for(claim):
             text = "This client is at or near its limit of 4096 holds and waits. Release some."
             claim.refusal = SynodError(text, "CONNECTION_LIMIT")
@@ -313,11 +316,14 @@ class Session:
         try:
             request: Message = {**claim.request, "bearerToken": self.sidecar.token()}
         except SynodError as error:
-            claim.end(error)
+            if not claim.keeps_trying(error):
+                claim.end(error)
             return False
         if claim.is_job:
             request["jobControl"] = True
-        if claim.wait is not None:
+        if isinstance(claim, KeptKey):
+            request |= claim.new_request(stream.guarantee)
+        elif claim.wait is not None:
             request["wait"] = f"{max(0.0, self.began(claim) + claim.wait - now()):.3f}s"
         claim.asked = True
         claim.id = request["id"] = next(self._ids)
@@ -342,17 +348,19 @@ class Session:
             if self.sidecar.startup.lasts():
                 time.sleep(PAUSE_SECONDS)
                 continue
+            pause = RETRY_SECONDS
             try:
                 self._serve()
             except SynodError as error:
                 self._give_up(error)
+                pause = _REFUSED_SECONDS if isinstance(error, PermissionError) and self._claims else pause
             except BaseException as cause:  # without this thread, nobody would end the holds
                 self._give_up(SynodError(f"The thread of the client failed: {cause!r}.", "DEFECT"))
                 if not isinstance(cause, Exception):  # gevent passes KeyboardInterrupt on to the main greenlet
                     self._threads = itertools.count()
                     start_thread("synod-hold", self._run)
                     raise
-            time.sleep(RETRY_SECONDS)
+            time.sleep(pause)
 
     def _is_over(self) -> bool:
         return (self.closed or self.orphaned) and not self._claims
@@ -415,6 +423,10 @@ class Session:
                 subject = "run" if claim.is_job else "work"
                 claim.end(SynodError(f"The {subject} must end: {stop['message']}.", stop["reason"]))
             self._changed.append(claim)
+        elif (state := message.get("registered")) and isinstance(key := stream.claims.get(int(state["id"])), KeptKey):
+            self._leave_queue(key)
+            refusal = from_sidecar(state["error"]) if "error" in state else None
+            key.report_state(state["stored"], int(state["version"]), refusal)
         elif "wake" in message:
             stream.send({"awake": {}})
         elif warning := message.get("warning"):
@@ -438,6 +450,9 @@ class Session:
 
     def _refuse(self, claim: Claim, error: SynodError, again: bool = False) -> None:
         """Ends a claim, or lets the next sweep ask for it again."""
+        if not claim.ended and claim.keeps_trying(error):
+            claim.id = 0
+            return
         late = claim.id and claim.wait is not None and now() >= self.began(claim) + claim.wait
         # The sidecar reports the end of a session to its waiters as CLAIM_LOST.
         temporary = again or is_temporary(error) or error.reason == "CLAIM_LOST"
@@ -449,7 +464,6 @@ class Session:
     def _check_guarantee(self, stream: Stream) -> None:
         if self._guaranteed != bool(stream.guarantee.left()):
             self._sweep()
-            self._guaranteed_since = now()
             self._guaranteed = not self._guaranteed
 
     def _sweep(self) -> None:
@@ -498,7 +512,8 @@ class Session:
             self._send(claim)  # the claim or its work may have ended just now
             # Closing the session would discard the outcome of a job, also that it has not started.
             # A group can be joined again only after the end of the previous place.
-            if not claim.freed and (claim.is_job or ((claim.granted or claim.kind == "group") and not self.closed)):
+            is_confirmed = claim.granted or claim.kind in ("group", "registration")
+            if not claim.freed and (claim.is_job or (is_confirmed and not self.closed)):
                 return
             stream.remove(claim.id)
         self._claims.pop(claim, None)
@@ -507,14 +522,14 @@ class Session:
             claim.changes.notify()
 
     def _leave_queue(self, claim: Claim) -> None:
-        queue = self._queues.get(_queue_of(claim), {})
+        queue = self._queues.get(claim.queue, {})
         if claim in queue:
             del queue[claim]
             for each in list(itertools.islice(queue, _WAITERS_PER_NAME_MAX)):
                 if not each.id:
                     self._send(each)
         if not queue:
-            self._queues.pop(_queue_of(claim), None)
+            self._queues.pop(claim.queue, None)
 
     def _report(self, outage: SynodError) -> None:
         previous, self._outage = self._outage, outage
@@ -531,13 +546,15 @@ class Session:
             # The error of an open stream may concern only one claim. The others get their own answers.
             again = bool(stream and stream.opened) and error.reason not in ("MALFORMED", "DEFECT", "CLIENT_CLOSED")
             for claim in claims:
+                if isinstance(claim, KeptKey) and claim.id and stream:
+                    claim.lose_session(stream.number, stream.key)
                 self._refuse(claim, error, again)
-                claim.refusal = None
+                claim.refusal = claim.refusal if isinstance(claim, KeptKey) and not is_temporary(error) else None
             self._sweep()
         if claims and (again or is_temporary(error)):
             self._report(error)
         if stream:
-            stream.claims = {id: each for id, each in stream.claims.items() if each.granted or each.is_registration}
+            stream.claims = {id: it for id, it in stream.claims.items() if it.granted or isinstance(it, KeptKey)}
             try:
                 start_thread("synod-close", partial(self._retire, stream))
             except RuntimeError:  # the process can have no further thread
@@ -558,16 +575,6 @@ def _until_stored(claim: Claim, deadline: float) -> float:
     return 0 if claim.freed or not claim.id or claim.inherited() else deadline - now()
 
 
-def _queue_of(claim: Claim) -> object:
-    """A claim that tries only once must not stand behind claims that wait.
-
-    Exclusive sets with the same first lock wait for each other. Shared ones do not.
-    """
-    is_exclusive_set = claim.kind == "locks" and not claim.request["shared"]
-    name = claim.request["locks"]["names"][0] if is_exclusive_set else claim.name
-    return name, claim.kind, claim.wait == 0
-
-
 def end_all_work() -> None:
     """Without this, the threads of jobs and shards would stop with the process, in the middle of their work."""
     sessions = [session for session in list(_sessions) if not session.inherited()]
@@ -575,6 +582,12 @@ def end_all_work() -> None:
         session.stopping = True
     for session in sessions:
         session.end_work()
+
+
+def end_all_serving() -> None:
+    for session in list(_sessions):
+        if not session.inherited():
+            session.end_serving()
 
 
 def _after_fork() -> None:

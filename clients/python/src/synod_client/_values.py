@@ -11,7 +11,7 @@ from ._cache import Cache, OnChange
 from ._calls import Async, Caller, Calls, call_began, run_blocking, takes_arguments_at_once
 from ._claim import Claim
 from ._errors import RevisionCompacted, SynodError
-from ._registration import Binder, Registration
+from ._registration import Registration
 from ._sidecar import Message
 from ._transaction import Batch, Change, Listing, to_change, to_entry
 from ._watch import OnCurrent, Progress, Steps, Value, follow, states, states_async, to_value, views
@@ -49,12 +49,15 @@ class ValueCalls(Calls):
         """
         return BoundKey(self._session, Claim(key, key_request(key, value), checked_wait(wait)))
 
-    def register(self, key: str, value: bytes | str, *, wait: float | None = None) -> Registration:
-        """Binds a key as `bind()` does, and binds it again after each loss, until the result or the client is closed.
+    def register(
+        self, key: str, value: bytes | str, *, wait: float | None = None, while_ready: bool = False
+    ) -> Registration:
+        """Stores a key that lasts until the result or the client is closed, or the process dies.
 
-        If another process binds the same key, this one waits until the key is free. `wait` limits only this call.
+        If another process registers the same key, this one waits until the key is free. `wait` limits only this call.
+        With `while_ready`, the key exists only while the pod is ready, and SIGTERM closes the registration.
         """
-        return run_blocking(Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=True))
+        return run_blocking(Registration(self, key_request(key, value), wait, while_ready)._start(blocking=True))
 
     def cache(
         self, prefix: str, *, on_change: OnChange | None = None, initial: Mapping[str, bytes | str] = ABSENT
@@ -112,9 +115,11 @@ class ValueCalls(Calls):
             yield page
 
     @takes_arguments_at_once
-    def register_async(self, key: str, value: bytes | str, *, wait: float | None = None) -> Async[Registration]:
+    def register_async(
+        self, key: str, value: bytes | str, *, wait: float | None = None, while_ready: bool = False
+    ) -> Async[Registration]:
         """Like `register()`. If the task is cancelled, nothing remains."""
-        return Binder(self, key_request(key, value)).start(checked_wait(wait), blocking=False)
+        return Registration(self, key_request(key, value), wait, while_ready)._start(blocking=False)
 
     async def cache_async(
         self, prefix: str, *, on_change: OnChange | None = None, initial: Mapping[str, bytes | str] = ABSENT

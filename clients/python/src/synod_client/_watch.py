@@ -13,6 +13,7 @@ from typing import NamedTuple
 from ._arguments import require_function
 from ._errors import SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
+from ._shared_watches import SharedWatches
 from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import now
 
@@ -83,10 +84,12 @@ def follow[State](
     read: Callable[[Iterator[Message]], Steps[State]],
     position: Callable[[], int] | None = None,
     on_error: Callable[[SynodError], object] = lambda error: None,
+    is_shared: bool = False,
 ) -> Progress[State]:
     """Connects again after each temporary error, until the client is closed.
 
-    A stream with a `position` continues at that revision, and so cannot outlast the end of its history.
+    A stream with a `position` continues at that revision, and so cannot outlast the end of its history. One
+    that `is_shared` needs no connection of its own, so its reader must never wait for the application.
     """
     passing = ("SLOW_CONSUMER",) if position else ("SLOW_CONSUMER", "REVISION_COMPACTED")
     began, startup = now(), session.sidecar.startup
@@ -99,7 +102,7 @@ def follow[State](
     while not session.closed:
         try:
             start = f"&start_revision={position()}" if position else ""
-            for step in read(_messages(session, path + start, deadline)):
+            for step in read(_messages(session, path + start, deadline, is_shared)):
                 reported = False
                 yield step
         except SynodError as error:
@@ -153,11 +156,12 @@ async def states_async[State](steps: Progress[State], on_current: OnCurrent) -> 
         currency.close()
 
 
-def _messages(session: Session, path: str, deadline: float) -> Iterator[Message]:
-    sidecar, silent = session.sidecar, now() + _SILENCE_SECONDS
-    with sidecar.request(path, silent if sidecar.reached else min(silent, deadline)) as (connection, response):
-        connection.settimeout(_SILENCE_SECONDS)
-        for message in map(json.loads, response):
+def _messages(session: Session, path: str, deadline: float, is_shared: bool) -> Iterator[Message]:
+    silent = now() + _SILENCE_SECONDS
+    open_stream = session.part(SharedWatches).messages if is_shared else _own_connection
+    first = silent if session.sidecar.reached else min(silent, deadline)
+    with closing(open_stream(session, path, first, _SILENCE_SECONDS)) as messages:
+        for message in messages:
             if session.closed:
                 return
             if "error" in message:
@@ -165,4 +169,10 @@ def _messages(session: Session, path: str, deadline: float) -> Iterator[Message]
             yield message
             if session.inherited():
                 raise forked()
-    raise sidecar.unavailable("the stream ended")
+    raise session.sidecar.unavailable("the stream ended")
+
+
+def _own_connection(session: Session, path: str, deadline: float, silence_seconds: float) -> Generator[Message]:
+    with session.sidecar.request(path, deadline) as (connection, response):
+        connection.settimeout(silence_seconds)
+        yield from map(json.loads, response)

@@ -9,13 +9,14 @@ import threading
 import traceback
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
-from functools import cache
+from functools import cache, wraps
+from types import FrameType
 
 from ._claim import FAILED, LOST, NOT_STARTED, SUCCEEDED, Claim
 from ._decorator import finished, refuse_generator
 from ._errors import InvalidArgument, LockLost, SynodError, log
 from ._hold import Hold
-from ._session import end_all_work
+from ._session import end_all_serving, end_all_work
 from ._waiting import start_thread
 
 _ERROR_LENGTH_MAX = 200
@@ -103,6 +104,24 @@ def handle_termination() -> None:
     _warn_of_server(str(getattr(handler, "__module__", "")).partition(".")[0])
     if threading.current_thread() is threading.main_thread() and handler == signal.SIG_DFL:
         signal.signal(signal.SIGTERM, _terminate)
+
+
+def leave_at_termination() -> None:
+    """A server with its own handler may go on for long after SIGTERM. Its keys must go before that handler runs."""
+    if threading.current_thread() is not threading.main_thread():
+        return
+    handler = signal.getsignal(signal.SIGTERM)
+    if handler == signal.SIG_DFL:
+        signal.signal(signal.SIGTERM, _terminate)
+    elif callable(handler) and handler is not _terminate and not hasattr(handler, "synod_leaves"):
+
+        @wraps(handler)
+        def leave(number: int, frame: FrameType | None) -> None:
+            end_all_serving()
+            handler(number, frame)
+
+        leave.__dict__["synod_leaves"] = True
+        signal.signal(signal.SIGTERM, leave)
 
 
 def _terminate(*_: object) -> None:

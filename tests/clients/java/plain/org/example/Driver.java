@@ -128,7 +128,10 @@ public final class Driver {
         } catch (ExecutionException failure) {
             failed(failure.getCause());
         } catch (LocateTimeoutException late) {
-            failed("timeout", late.kind().name(), late.getMessage(), false);
+            String reason = late.kind() == LocateTimeoutException.Kind.REFUSED
+                    ? late.reason().name().substring("ERROR_REASON_".length())
+                    : late.kind().name();
+            failed("timeout", reason, late.getMessage(), false);
         } catch (RuntimeException failure) {
             failed(failure);
         }

@@ -79,7 +79,7 @@ public final class Plain {
         });
         require(c.values().get("accounts/b").orElseThrow().value().text().equals("30"), "the transfer");
 
-        try (Registration registration = c.values().register("services/web/web-0",
+        try (Registration registration = c.values().registerWhileReady("services/web/web-0",
                 Value.of("http://web-0:8000"))) {
             registration.set(Value.of("http://web-0:8000 draining"));
         }

@@ -70,7 +70,10 @@ final class ValueCommands {
             case "locks" -> locks();
             case "bind" -> bind(words[3]);
             case "register" -> {
-                try (Registration registration = values.register(words[3], Value.of(text(words[4])))) {
+                Value data = Value.of(text(words[4]));
+                try (Registration registration = words.length > 5
+                        ? values.registerWhileReady(words[3], data)
+                        : values.register(words[3], data)) {
                     REGISTRATIONS.put(words[1], registration);
                     awaitEnd();
                 }
@@ -147,6 +150,14 @@ final class ValueCommands {
                     atOnce(words[6], i -> transfer(values, words[4 + i % 2], words[5 - i % 2], 1)));
             case "set" -> {
                 REGISTRATIONS.get(key).set(Value.of(text(words[5])));
+                done("");
+            }
+            case "registrations" -> {
+                List<Registration> all = new ArrayList<>();
+                for (int i = 0; i < Integer.parseInt(words[5]); i++) {
+                    all.add(values.register(key + i, Value.EMPTY));
+                }
+                all.forEach(Registration::close);
                 done("");
             }
             case "registered" -> done(REGISTRATIONS.get(key).isRegistered());

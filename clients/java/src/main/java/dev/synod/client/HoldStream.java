@@ -107,6 +107,15 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         send(HoldRequest.newBuilder()
                 .setHold(hold.request.toBuilder().setId(hold.id).setJobControl(hold.isRun())));
         hold.asked.complete(null);
+        sendValue(hold);
+    }
+
+    void sendValue(StreamHold hold) {
+        HoldRequest.Set.Builder value = hold.unsent;
+        if (value != null && opened != null) {
+            hold.unsent = null;
+            send(HoldRequest.newBuilder().setSet(value.setId(hold.id)));
+        }
     }
 
     void drop(StreamHold hold) {
@@ -257,6 +266,13 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
                     handOut(hold);
                 }
             }
+            case REGISTERED -> {
+                StreamHold hold = holds.get(message.getRegistered().getId());
+                if (hold != null) {
+                    hold.state = message.getRegistered();
+                    handOut(hold);
+                }
+            }
             case ENDED -> ended(message.getEnded());
             case STOP -> Optional.ofNullable(holds.get(message.getStop().getId()))
                     .ifPresent(hold -> hold.stop(message.getStop()));
@@ -271,7 +287,6 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         if (hold == null) {
             return;
         }
-        hold.endReason = last.getReason();
         hold.noteFreed();
         if (last.getReason().equals("DROPPED")) {
             hold.ended.complete(Optional.empty());
@@ -338,6 +353,11 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
         if (grant != null && !hold.granted.isDone() && !hold.dropped && leftNanos() > 0) {
             hold.handOut(grant);
         }
+        HoldResponse.Registered state = hold.state;
+        if (state != null && !over && !hold.dropped && leftNanos() > 0) {
+            hold.state = null;
+            hold.onState.accept(state);
+        }
     }
 
     private void send(HoldRequest.Builder request) {
@@ -348,7 +368,7 @@ final class HoldStream extends ClientCall.Listener<HoldResponse> implements Resu
 
     /**
      * A granted hold stays until it is dropped, so that the session is not closed under its work. So does a
-     * key without an answer, which the session may have.
+     * registration, whose key the session may have.
      */
     private void fail(StreamHold hold, CoordinationException why, Loss loss) {
         boolean mayHaveKey = hold.isKey() && over && hold.asked.isDone();

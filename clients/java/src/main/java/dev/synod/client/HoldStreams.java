@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class HoldStreams {
     final Client client;
     final Settings settings;
+    final ServingKeys serving = new ServingKeys();
 
     /** Includes those that have ended, until their sessions are closed. */
     private final Set<HoldStream> streams = ConcurrentHashMap.newKeySet();
@@ -154,12 +155,14 @@ final class HoldStreams {
     /** Ends all waits and signals all work. Call on the loop. */
     List<Closing> close() {
         closed = true;
+        serving.clear();
         return List.copyOf(streams).stream().map(HoldStream::close).toList();
     }
 
     /** Closes all sessions without waiting for their work. Call on the loop. */
     void forceClose() {
         closed = true;
+        serving.clear();
         List.copyOf(streams).forEach(HoldStream::forceClose);
     }
 }

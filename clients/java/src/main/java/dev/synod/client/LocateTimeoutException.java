@@ -4,7 +4,7 @@ import dev.synod.coordination.v1.ErrorReason;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** A key was not located in time. The sidecar has no {@link #reason} for that, so use {@link #kind}. */
+/** A key was not located in time. {@link #kind} says why. */
 @SuppressWarnings("serial") // exceptions here are thrown and caught in one process
 public final class LocateTimeoutException extends CoordinationException {
     /** Why a key was not located. */
@@ -14,13 +14,16 @@ public final class LocateTimeoutException extends CoordinationException {
         /** The owners are not known, because the cluster has no quorum or the sidecar does not answer. */
         NO_QUORUM,
         /** The call has asked for the local shard, and its task did not start. */
-        NOT_LOCAL
+        NOT_LOCAL,
+        /** The sidecar refuses the watch, for example at a limit. {@code reason()} says why. */
+        REFUSED
     }
 
     private final Kind kind;
 
-    LocateTimeoutException(Kind kind, String group, String why, @Nullable Throwable cause) {
-        super(Status.Code.DEADLINE_EXCEEDED, ErrorReason.ERROR_REASON_UNSPECIFIED,
+    LocateTimeoutException(Kind kind, String group, String why, @Nullable CoordinationException cause) {
+        super(Status.Code.DEADLINE_EXCEEDED,
+                kind == Kind.REFUSED && cause != null ? cause.reason() : ErrorReason.ERROR_REASON_UNSPECIFIED,
                 "the key was not located in the group %s in time: %s".formatted(group, why), false, 0, 0,
                 cause);
         this.kind = kind;

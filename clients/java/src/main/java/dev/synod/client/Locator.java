@@ -4,6 +4,7 @@ import dev.synod.client.LocateTimeoutException.Kind;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
+import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -146,8 +147,11 @@ final class Locator {
         GroupView known = trusted();
         CoordinationException cause = obstacle;
         if (cause != null || known == null) {
-            return new LocateTimeoutException(Kind.NO_QUORUM, group, "no quorum has confirmed the owners; "
-                    + (cause == null ? "wait longer, and check the sidecar" : cause.getMessage()), cause);
+            boolean isOutage = cause == null || cause.status() == Status.Code.UNAVAILABLE
+                    || cause.status() == Status.Code.DEADLINE_EXCEEDED;
+            return new LocateTimeoutException(isOutage ? Kind.NO_QUORUM : Kind.REFUSED, group, cause == null
+                    ? "no quorum has confirmed the owners; wait longer, and check the sidecar"
+                    : "the owners are not known: " + cause.getMessage(), cause);
         }
         if (known.replicas().stream().allMatch(replica -> replica.shardCount() == 0 || replica.leaving())) {
             return new LocateTimeoutException(Kind.NO_OWNER, group, """

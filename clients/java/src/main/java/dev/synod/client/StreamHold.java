@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One hold of a {@link HoldStream}: a run, a place in a group, a shard, or a key. It is asked for, granted,
- * dropped and ended, in this order.
+ * One hold of a {@link HoldStream}: a run, a place in a group, a shard, or a registration. It is asked for,
+ * granted, dropped and ended, in this order. A registration gets reports instead of a grant.
  */
 final class StreamHold {
     private static final int ERROR_LENGTH_MAX = 200;
@@ -46,8 +46,11 @@ final class StreamHold {
     boolean dropped;
     /** How long the work may take after its signal before it counts as stuck, if that is more than a TTL. */
     long patienceNanos;
-    /** The reason in the last message of the sidecar; empty if there was none. */
-    String endReason = "";
+    /** Of a registration: the latest state that was not passed on yet, and its receiver. */
+    HoldResponse.@Nullable Registered state;
+    Consumer<HoldResponse.Registered> onState = ignored -> {};
+    /** Of a registration: the latest value that was not sent yet. */
+    HoldRequest.Set.@Nullable Builder unsent;
 
     private final Client client;
     private final Callbacks.Queue listeners;
@@ -83,13 +86,22 @@ final class StreamHold {
     }
 
     boolean isKey() {
-        return request.hasKey();
+        return request.hasRegistration();
     }
 
     /** Call on the loop. */
     void enter(HoldStream entered) {
         stream = entered;
         entered.add(this);
+    }
+
+    /** Changes the value of a registration. Call on the loop. */
+    void set(HoldRequest.Set.Builder value) {
+        unsent = value;
+        HoldStream own = stream;
+        if (own != null) {
+            own.sendValue(this);
+        }
     }
 
     /** Gives the grant to the application. Call on the loop. */
@@ -275,12 +287,9 @@ final class StreamHold {
         }
     }
 
-    /**
-     * Notifies the work, which keeps the lock until it ends. A key has no work: it is valid again if the
-     * guarantee returns, and only its registration drops it.
-     */
+    /** Notifies the work, which keeps the lock until it ends. */
     synchronized void signal(Loss loss) {
-        if (!isKey() && isRunning() && lost.complete(loss)) {
+        if (isRunning() && lost.complete(loss)) {
             notifyListeners(loss);
         }
     }

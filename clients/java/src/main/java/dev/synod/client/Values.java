@@ -202,7 +202,16 @@ public final class Values {
      */
     public Registration register(String key, Value value) {
         refuseFences("register");
-        return new Registration(coordination.keyStreams(), checked(key)).opened(value);
+        return new Registration(coordination.keyStreams(), checked(key), false).opened(value);
+    }
+
+    /**
+     * As {@link #register}, for a server. The key exists only while the pod is ready, and the call does not
+     * wait for that. The registration is closed when the JVM begins to shut down.
+     */
+    public Registration registerWhileReady(String key, Value value) {
+        refuseFences("registerWhileReady");
+        return new Registration(coordination.keyStreams(), checked(key), true).opened(value);
     }
 
     /**

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.JobOutcome;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -25,97 +24,51 @@ class RegistrationTest {
     }
 
     @Test
-    void closesItsSessionsOnlyWhenTheNextOneHasTheKey() throws Exception {
+    void closesItsSessionsOnlyWhenTheNextOneHasAnswered() throws Exception {
         sidecar.sessionNumber = 7;
         Registration registration = registered();
-        sidecar.boundSession = 7;
         sidecar.sessionNumber = 8;
 
         sidecar.cut();
-        asked("first"); // this put may take effect too
-        sidecar.boundSession = 8;
+        asked("first"); // this session may get the key too
         sidecar.cut();
-        long id = asked("first");
+        HoldRequest.Hold hold = asked("first");
 
+        assertThat(hold.getRegistration().getContinues()).isTrue();
+        assertThat(hold.getRegistration().getPreviousSessionsList()).contains(7L, 8L);
         assertThat(registration.isRegistered()).isFalse();
         assertThat(sidecar.closedSessions).hasValue(0);
-        grant(id);
+        report(state(hold, 1).setStored(true));
         await().until(() -> sidecar.closedSessions.get() == 2);
         assertThat(registration.isRegistered()).isTrue();
     }
 
     @Test
-    void leavesTheKeyToAProcessThatHasBoundItDuringAnOutage() throws Exception {
+    void asksWithTheLatestValueAlsoAfterARefusal() throws Exception {
         Registration registration = registered();
-        sidecar.boundSession = 99;
-
-        sidecar.cut();
-        await().until(() -> sidecar.closedSessions.get() == 1);
-        registration.set(Value.of("second"));
-
-        assertThat(sidecar.requests).isEmpty();
-        assertThat(registration.isRegistered()).isFalse();
-        sidecar.boundSession = 0;
-        asked("second");
-    }
-
-    @Test
-    void setLeavesTheKeyToAnotherProcessBeforeTheNoticeOfThatHasArrived() throws Exception {
-        Registration registration = registered();
-        sidecar.boundSession = 99;
-
-        registration.set(Value.of("second"));
-
-        assertThat(registration.isRegistered()).isFalse();
-        sidecar.confirm(1, JobOutcome.JOB_OUTCOME_UNSPECIFIED);
-        sidecar.boundSession = 0;
-        asked("second");
-    }
-
-    @Test
-    void bindsAgainWithoutTheRightToRead() throws Exception {
-        registered();
-        sidecar.refusesReads = true;
-
-        sidecar.cut();
-
-        asked("first");
-    }
-
-    @Test
-    void storesANewValueBeforeItDropsTheOldOne() throws Exception {
-        Registration registration = registered();
-
         var set = CompletableFuture.runAsync(() -> registration.set(Value.of("second")));
-        long id = asked("second");
-        assertThat(registration.isRegistered()).isTrue();
-        grant(id);
+        assertThat(sidecar.next().getSet().getVersion()).isEqualTo(2);
+
+        sidecar.cut();
+        sidecar.end(asked("second").getId(), "PERMISSION_DENIED", Status.Code.PERMISSION_DENIED);
+        report(state(asked("second"), 2));
 
         set.get(1, MINUTES);
-        sidecar.confirm(1, JobOutcome.JOB_OUTCOME_UNSPECIFIED);
-        assertThat(registration.isRegistered()).isTrue();
+        assertThat(registration.isRegistered()).isFalse();
     }
 
     @Test
-    void keepsTryingAValueThatWasRefused() throws Exception {
+    void setReportsARefusalAndThePreviousValueStays() throws Exception {
         Registration registration = registered();
 
         var set = CompletableFuture.runAsync(() -> registration.set(Value.of("second")));
-        sidecar.end(asked("second"), "STATE_QUOTA", Status.Code.RESOURCE_EXHAUSTED);
+        report(HoldResponse.Registered.newBuilder().setId(sidecar.next().getSet().getId()).setVersion(2)
+                .setStored(true).setError(
+                        HoldResponse.Ended.newBuilder().setReason("STATE_QUOTA")
+                                .setCode("RESOURCE_EXHAUSTED")));
 
         assertThatThrownBy(() -> set.get(1, MINUTES)).hasCauseInstanceOf(CoordinationException.class);
         assertThat(registration.isRegistered()).isTrue();
-        asked("second");
-    }
-
-    @Test
-    void bindsAgainIfTheKeyIsDeletedBeforeItsGrant() throws Exception {
-        var registering = register();
-
-        sidecar.end(asked("first"), "DELETED", Status.Code.FAILED_PRECONDITION);
-
-        grant(asked("first"));
-        await().until(registering.get(1, MINUTES)::isRegistered);
     }
 
     @Test
@@ -136,17 +89,21 @@ class RegistrationTest {
 
     private Registration registered() throws Exception {
         var registering = register();
-        grant(asked("first"));
+        report(state(asked("first"), 1).setStored(true));
         return registering.get(1, MINUTES);
     }
 
-    private long asked(String value) throws InterruptedException {
+    private HoldRequest.Hold asked(String value) throws InterruptedException {
         HoldRequest.Hold hold = sidecar.next().getHold();
         assertThat(hold.getValue().toStringUtf8()).isEqualTo(value);
-        return hold.getId();
+        return hold;
     }
 
-    private void grant(long id) {
-        sidecar.grant(HoldResponse.Granted.newBuilder().setId(id));
+    private static HoldResponse.Registered.Builder state(HoldRequest.Hold hold, long version) {
+        return HoldResponse.Registered.newBuilder().setId(hold.getId()).setVersion(version);
+    }
+
+    private void report(HoldResponse.Registered.Builder state) {
+        sidecar.send(HoldResponse.newBuilder().setRegistered(state));
     }
 }

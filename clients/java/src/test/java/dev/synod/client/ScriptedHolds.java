@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CloseSessionResponse;
-import dev.synod.coordination.v1.GetValueRequest;
-import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.HoldServiceGrpc;
@@ -15,7 +13,6 @@ import dev.synod.coordination.v1.JobOutcome;
 import dev.synod.coordination.v1.ReportStuckWorkRequest;
 import dev.synod.coordination.v1.ReportStuckWorkResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
-import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -31,7 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A sidecar that answers only {@code open}, {@code ping} and reads by itself, and a client of it. */
+/** A sidecar that answers only {@code open} and {@code ping} by itself, and a client of it. */
 final class ScriptedHolds implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofMinutes(1);
     static final Duration TTL = Duration.ofHours(1);
@@ -48,9 +45,6 @@ final class ScriptedHolds implements AutoCloseable {
     /** With 0, the client does not try to close its session. */
     volatile long sessionKey = 1;
     volatile long sessionNumber;
-    /** The session to which a read finds its key bound. */
-    volatile long boundSession;
-    volatile boolean refusesReads;
     /** The tokens of the last ping in a resumed session. */
     volatile List<Long> keptTokens = List.of();
     /** The error with which a resumed stream ends at once; null for none. */
@@ -66,7 +60,7 @@ final class ScriptedHolds implements AutoCloseable {
     /** The sidecar guarantees {@link #TTL}, whatever TTL the client has. */
     ScriptedHolds(Duration ttl) throws IOException {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Holds()).addService(new Sessions()).addService(new Reads()).build().start();
+                .addService(new Holds()).addService(new Sessions()).build().start();
         client = Coordination.builder().endpoint(endpoint()).ttl(ttl).time(time).callTimeout(PATIENCE)
                 .connectTimeout(PATIENCE).connectLazily();
     }
@@ -187,19 +181,6 @@ final class ScriptedHolds implements AutoCloseable {
                 @Override
                 public void onCompleted() {}
             };
-        }
-    }
-
-    private final class Reads extends ValueServiceGrpc.ValueServiceImplBase {
-        @Override
-        public void getValue(GetValueRequest request, StreamObserver<GetValueResponse> out) {
-            if (refusesReads) {
-                out.onError(Status.PERMISSION_DENIED.asRuntimeException());
-                return;
-            }
-            GetValueResponse.Builder response = GetValueResponse.newBuilder().setFound(true);
-            response.getValueBuilder().setBoundSessionId(boundSession);
-            ScriptedSidecar.answer(out, response.build());
         }
     }
 

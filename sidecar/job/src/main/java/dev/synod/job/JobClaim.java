@@ -6,6 +6,7 @@ import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimOwner;
 import dev.synod.claim.ClaimSession;
 import dev.synod.claim.EventQueue;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.Standing;
 import dev.synod.job.JobOwner.Ending;
 import dev.synod.job.JobOwner.Signal;
@@ -104,7 +105,7 @@ public final class JobClaim {
      *
      * @param waitNanos how long to wait for a run, as in {@link Claim#request}
      */
-    public JobClaim(ClaimSession session, JobWatches watches, JobQueue queue, JobOwner owner,
+    public JobClaim(ClaimSession session, KeyWatches watches, JobQueue queue, JobOwner owner,
             JobSettings settings, String identity, long waitNanos) {
         this.session = session;
         this.owner = owner;

@@ -2,6 +2,7 @@ package dev.synod.job;
 
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.Standing;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -10,7 +11,7 @@ import java.util.function.LongConsumer;
  * Makes the calls of one {@link JobClaim}, and receives its events. Each method may call the claim. A method
  * that sends a call returns an action that cancels it, and the call must end by itself.
  */
-public interface JobOwner {
+public interface JobOwner extends KeyWatches.Source {
     /**
      * The value under the key of the job.
      *
@@ -34,18 +35,6 @@ public interface JobOwner {
      * it fails with the reason REVISION_MISMATCH.
      */
     Runnable write(Write write, LongConsumer stored, Consumer<CallError> failed);
-
-    /** Returns the name of the job as {@code NAMESPACE/NAME}. */
-    String storedName();
-
-    /** Watches the record. The watch lasts until it is cancelled or fails, also after the claim has ended. */
-    Runnable watch(JobWatches.Events events);
-
-    /**
-     * The same for the records of all jobs whose stored names begin with {@code folder}. If the client may
-     * not read all of them, the watch ends without a call that would be denied.
-     */
-    Runnable watchFolder(String folder, JobWatches.Events events);
 
     /** Returns whether the client answers {@link #wake}. Otherwise the claim waits for its next ping. */
     boolean canWake();

@@ -1,6 +1,7 @@
 package dev.synod.job;
 
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.KeyWatches;
 
 /**
  * Decides when a {@link JobClaim} reads its record again.
@@ -22,7 +23,7 @@ final class NextRead {
 
     private final ClaimSession session;
     private final JobOwner owner;
-    private final JobWatches.Follower follower;
+    private final KeyWatches.Follower follower;
     private Runnable cancelAlarm = () -> {};
     /** The next planned time or repetition, as a time of day. */
     private long dueMillis;
@@ -36,7 +37,7 @@ final class NextRead {
     private long changedRevision;
 
     /** @param changed is called when the record may have changed */
-    NextRead(ClaimSession session, JobOwner owner, JobWatches watches, Runnable changed) {
+    NextRead(ClaimSession session, JobOwner owner, KeyWatches watches, Runnable changed) {
         this.session = session;
         this.owner = owner;
         this.follower = watches.follower(owner, revision -> {

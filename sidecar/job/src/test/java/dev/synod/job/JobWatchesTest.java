@@ -2,7 +2,8 @@ package dev.synod.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.job.JobWatches.Follower;
+import dev.synod.claim.KeyWatches;
+import dev.synod.claim.KeyWatches.Follower;
 import dev.synod.job.Replicas.Replica;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class JobWatchesTest {
     private final Replicas job = new Replicas();
-    private final JobWatches watches = new JobWatches(job.add("@daily"));
+    private final KeyWatches watches = new KeyWatches(job.add("@daily"));
     private final List<String> changed = new ArrayList<>();
 
     private Follower follow(String name) {
@@ -34,7 +35,7 @@ final class JobWatchesTest {
 
         assertThat(all).allMatch(Follower::isWatching);
         assertThat(job.folders).containsExactly("team/billing/", "other/");
-        assertThat(job.watchCount()).isEqualTo(JobWatches.SINGLE_MAX + 2);
+        assertThat(job.watchCount()).isEqualTo(KeyWatches.SINGLE_MAX + 2);
     }
 
     @Test
@@ -52,7 +53,7 @@ final class JobWatchesTest {
     @Test
     void jobsInManyFoldersGetALimitedNumberOfWatchesWhichEndWithThem() {
         List<Follower> all = followMany(i -> "team/" + i + "/report");
-        assertThat(job.watchCount()).isEqualTo(JobWatches.SINGLE_MAX + JobWatches.FOLDERS_MAX);
+        assertThat(job.watchCount()).isEqualTo(KeyWatches.SINGLE_MAX + KeyWatches.FOLDERS_MAX);
         assertThat(all.getLast().isWatching()).isFalse();
 
         all.forEach(Follower::leave);

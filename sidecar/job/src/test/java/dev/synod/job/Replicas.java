@@ -3,6 +3,7 @@ package dev.synod.job;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.RequestWindow;
 import dev.synod.claim.Standing;
 import java.time.Instant;
@@ -46,7 +47,7 @@ final class Replicas {
     private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
     private final List<Waiter> queue = new ArrayList<>();
     private final List<Timer> timers = new ArrayList<>();
-    private final List<JobWatches.Events> watches = new ArrayList<>();
+    private final List<KeyWatches.Events> watches = new ArrayList<>();
     /** The time since the beginning of the current second. */
     private long millis;
     private long revision;
@@ -103,7 +104,7 @@ final class Replicas {
         watches.forEach(watch -> report(watch, () -> watch.changed(NAME, changed)));
     }
 
-    private void report(JobWatches.Events watch, Runnable event) {
+    private void report(KeyWatches.Events watch, Runnable event) {
         steps.add(() -> {
             if (watches.contains(watch)) {
                 event.run();
@@ -112,9 +113,9 @@ final class Replicas {
     }
 
     void endWatches() {
-        List<JobWatches.Events> ended = List.copyOf(watches);
+        List<KeyWatches.Events> ended = List.copyOf(watches);
         watches.clear();
-        ended.forEach(JobWatches.Events::ended);
+        ended.forEach(KeyWatches.Events::ended);
     }
 
     int watchCount() {
@@ -242,7 +243,7 @@ final class Replicas {
         private final SteadyClock clock = new SteadyClock();
         private final RequestWindow window = new RequestWindow(8);
         final JobQueue turns = new JobQueue(this, 1);
-        private final JobWatches ownWatches = new JobWatches(this);
+        private final KeyWatches ownWatches = new KeyWatches(this);
         private @Nullable JobClaim claim;
         private boolean loops;
 
@@ -335,7 +336,7 @@ final class Replicas {
         }
 
         @Override
-        public Runnable watch(JobWatches.Events events) {
+        public Runnable watch(KeyWatches.Events events) {
             if (refusesWatches) {
                 events.ended();
             } else {
@@ -346,7 +347,7 @@ final class Replicas {
         }
 
         @Override
-        public Runnable watchFolder(String folder, JobWatches.Events events) {
+        public Runnable watchFolder(String folder, KeyWatches.Events events) {
             folders.add(folder);
             return watch(events);
         }

@@ -9,9 +9,11 @@ import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
 import dev.synod.coordination.v1.Cause;
+import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
+import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.member.Answer;
 import dev.synod.member.Failure;
 import dev.synod.node.rpc.Errors;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One hold of a stream. It makes its calls with the rights of the client. */
 abstract sealed class Hold implements ClaimCalls.Transport
-        permits ClaimHold, LockSetHold, KeyHold, JobHold, GroupHold, ShardHold {
+        permits ClaimHold, LockSetHold, KeyHold, RegistrationHold, JobHold, GroupHold, ShardHold {
     /** Longer waits have no limit, because their nanoseconds may not fit into a long. */
     private static final long WAIT_SECONDS_MAX = TimeUnit.DAYS.toSeconds(3_650);
 
@@ -55,6 +57,11 @@ abstract sealed class Hold implements ClaimCalls.Transport
         return cause == Cause.CAUSE_UNSPECIFIED || cause == Cause.UNRECOGNIZED
                 ? "CLAIM_LOST"
                 : cause.name().substring("CAUSE_".length());
+    }
+
+    static HoldResponse.Ended end(long id, Status status, String reason) {
+        return HoldResponse.Ended.newBuilder().setId(id).setReason(reason).setCode(status.getCode().name())
+                .setMessage(Objects.requireNonNullElse(status.getDescription(), "")).build();
     }
 
     /** The calls of a hold fail with no other exception. */
@@ -158,6 +165,20 @@ abstract sealed class Hold implements ClaimCalls.Transport
         LocalStream<Q, R> call = caller().unary(method, answered, failed::accept);
         call.start(message);
         return call::cancel;
+    }
+
+    /** Makes a short call for a claim. */
+    final <Q, R> Runnable send(MethodDescriptor<Q, R> method, Q message, Consumer<R> answered,
+            Consumer<CallError> failed) {
+        return call(method, message, false, answered, error -> failed.accept(ClaimCalls.error(error)));
+    }
+
+    /** Deletes a key if it has this revision. */
+    final Runnable deleteKey(String key, long revision, Runnable deleted, Consumer<CallError> failed) {
+        var delete = DeleteValueRequest.newBuilder().setNamespace(stream.session().namespace()).setKey(key)
+                .setIfModRevision(revision);
+        return send(ValueServiceGrpc.getDeleteValueMethod(), delete.build(), response -> deleted.run(),
+                failed);
     }
 
     @Override

@@ -27,6 +27,8 @@ final class HoldMemory {
     private static final int GROUP_BYTES_PER_SHARD = 24;
     /** A bound key has a watch. */
     private static final int KEY_BYTES = 1_500;
+    /** Most registrations share their watches. */
+    private static final int REGISTRATION_BYTES = 900;
     /** Shards leave this much for replicas, and for the holds that ask for the next shards. */
     private static final int SPARE_BYTES = 40 << 10;
     private static final int CLIENT_BYTES = 512;
@@ -77,7 +79,7 @@ final class HoldMemory {
             case ELECTION -> Kind.ELECTIONS;
             case JOB -> Kind.JOBS;
             case GROUP, SHARD_OF -> Kind.GROUPS;
-            case KEY -> Kind.KEYS;
+            case KEY, REGISTRATION -> Kind.KEYS;
         });
     }
 
@@ -142,6 +144,16 @@ final class HoldMemory {
         return fits;
     }
 
+    /** Takes or returns memory for the latest value of a registration. Returns false if more does not fit. */
+    boolean changeValue(int bytes) {
+        SharedLimit.Use share = share(Kind.KEYS).memory;
+        if (bytes > 0) {
+            return share.take(bytes);
+        }
+        share.giveBack(-bytes);
+        return true;
+    }
+
     private static int ownBytes(HoldRequest.Hold request) {
         int own = switch (request.getTargetCase()) {
             // A job also keeps its schedule in the form that it stores.
@@ -150,6 +162,7 @@ final class HoldMemory {
             case SHARD_OF -> SHARD_BYTES;
             case LOCKS -> HOLD_BYTES * (1 + request.getLocks().getNamesCount());
             case KEY -> KEY_BYTES;
+            case REGISTRATION -> REGISTRATION_BYTES;
             case LOCK, ELECTION, TARGET_NOT_SET -> HOLD_BYTES;
         };
         return own + request.getSerializedSize();

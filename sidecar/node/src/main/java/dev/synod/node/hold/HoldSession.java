@@ -5,6 +5,7 @@ import com.google.protobuf.util.Durations;
 import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.ClaimSession;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.RequestWindow;
 import dev.synod.claim.SetQueue;
 import dev.synod.coordination.v1.AttachSessionRequest;
@@ -16,7 +17,6 @@ import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.SessionState;
 import dev.synod.job.JobQueue;
-import dev.synod.job.JobWatches;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
@@ -42,7 +42,8 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
     private final long patienceNanos;
     private final RequestWindow window = new RequestWindow(REPLIES_MAX);
     private final SetQueue sets = new SetQueue(this);
-    private final JobWatches jobWatches = new JobWatches(this);
+    private final KeyWatches jobWatches = new KeyWatches(this);
+    private final KeyWatches registrationWatches = new KeyWatches(this);
     private final JobQueue jobQueue = new JobQueue(this, JobQueue.ACTIVE_MAX);
     private final LocalStream<AttachSessionRequest, AttachSessionResponse> attachment;
     /** The call that creates or closes the session. */
@@ -127,8 +128,12 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         return open.getAnswersWake();
     }
 
-    JobWatches jobWatches() {
+    KeyWatches jobWatches() {
         return jobWatches;
+    }
+
+    KeyWatches registrationWatches() {
+        return registrationWatches;
     }
 
     JobQueue jobQueue() {
@@ -234,7 +239,7 @@ final class HoldSession implements LocalStream.Receiver<AttachSessionResponse>, 
         HoldResponse.Builder response = HoldResponse.newBuilder();
         response.getOpenedBuilder().setSessionNumber(attached.getSessionNumber()).setTtl(attached.getTtl())
                 .setSessionId(id).setSecret(secret).setJobs(true).setJobControl(true).setGroups(true)
-                .setLockSets(true).setBoundKeys(true).setGroupTimes(true);
+                .setLockSets(true).setBoundKeys(true).setGroupTimes(true).setRegistrations(true);
         stream.send(response);
         stream.readOn();
     }

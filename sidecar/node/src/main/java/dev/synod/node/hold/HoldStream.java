@@ -1,42 +1,32 @@
 package dev.synod.node.hold;
 
-import com.google.protobuf.Duration;
-import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.util.Durations;
 import dev.synod.api.ClaimCalls;
-import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.PodStanding;
 import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.ErrorReason;
-import dev.synod.coordination.v1.GroupSpec;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
-import dev.synod.coordination.v1.JobSpec;
-import dev.synod.group.GroupReader;
-import dev.synod.group.GroupSettings;
-import dev.synod.group.ReplicaTimes;
 import dev.synod.job.InvalidJobException;
-import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.LocalClient;
-import dev.synod.node.rpc.NameCheck;
 import dev.synod.node.rpc.Resumption;
 import dev.synod.state.Limits;
-import dev.synod.state.Reply;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -46,16 +36,11 @@ import org.jspecify.annotations.Nullable;
  * answers for each hold wait in the memory.
  */
 final class HoldStream extends ServerCall.Listener<HoldRequest> {
-    /** Each hold keeps its request in the memory, without the token. */
-    private static final int REQUEST_BYTES_MAX = 8_192;
-    /** As much as a token file may have. */
-    private static final int TOKEN_BYTES_MAX = 16 << 10;
-    private static final int VALUE_BYTES_MAX = 4_096;
     /** Leaves space for a suffix in the name of a candidate. */
     private static final int IDENTITY_LENGTH_MAX = 200;
     /** Clients ping at least every second. */
     private static final long AWAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** Each ping visits all jobs, so a flood of pings is not passed on. */
+    /** Each ping visits all holds, so a flood of pings is not passed on. */
     private static final long PING_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int WARNINGS_MAX = 16;
 
@@ -72,11 +57,14 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     private final StreamGroups groups = new StreamGroups();
     /** The jobs that wait for the answer to a wake. */
     private final Set<JobHold> waking = new LinkedHashSet<>(0);
+    /** The latest state of each registration that is not sent yet, because the client does not read. */
+    private final SequencedMap<Long, HoldResponse.Registered> unsentStates = new LinkedHashMap<>(0);
     private @Nullable HoldSession session;
     private long owners;
     private long heardNanos;
     private long pingedNanos = System.nanoTime();
     private boolean hasJobs;
+    private boolean hasRegistrations;
     private boolean isWakeUnanswered;
     private boolean reading;
     private boolean halfClosed;
@@ -157,6 +145,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case OPEN -> open(request.getOpen());
             case PING -> ping(request.getPing());
             case HOLD -> hold(request.getHold());
+            case SET -> set(request.getSet());
             case DROP -> drop(request.getDrop());
             case CLOSE -> close();
             case AWAKE -> awake();
@@ -167,8 +156,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     }
 
     private void open(HoldRequest.Open open) {
-        if (open.getSerializedSize() > REQUEST_BYTES_MAX) {
-            fail(tooLarge("open", open.getSerializedSize(), REQUEST_BYTES_MAX));
+        if (open.getSerializedSize() > HoldRequests.REQUEST_BYTES_MAX) {
+            fail(HoldRequests.tooLarge("open", open.getSerializedSize(), HoldRequests.REQUEST_BYTES_MAX));
             return;
         }
         session = new HoldSession(this, client(""), open, service.patienceNanos());
@@ -187,10 +176,12 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
         pingedNanos = heardNanos;
         groups.pinged();
-        if (hasJobs) {
+        if (hasJobs || hasRegistrations) {
             for (Hold hold : List.copyOf(byOwner.values())) {
                 if (hold instanceof JobHold job) {
                     job.pinged(byOwner.size());
+                } else if (hold instanceof RegistrationHold registration) {
+                    registration.pinged();
                 }
             }
         }
@@ -219,7 +210,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
                     "the id of a hold is %s; use a number above 0 that no other hold has".formatted(id)));
             return;
         }
-        HoldRequest.Hold request = stored(received);
+        HoldRequest.Hold request = HoldRequests.stored(received);
         String token = received.getBearerToken();
         StatusRuntimeException refusal = refusal(request, token);
         JobSettings job = null;
@@ -245,12 +236,14 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             case SHARD_OF -> new ShardHold(this, client, request, owner);
             case LOCKS -> new LockSetHold(this, client, request, owner);
             case KEY -> new KeyHold(this, client, request, owner);
+            case REGISTRATION -> new RegistrationHold(this, client, request, owner);
             case LOCK, ELECTION, TARGET_NOT_SET -> new ClaimHold(this, client, request, owner);
         };
         if (job != null && !hasJobs) {
             hasJobs = true;
             service.standing().clientStarted();
         }
+        hasRegistrations |= request.hasRegistration();
         byId.put(id, hold);
         byOwner.put(hold.owner, hold);
         if ((request.hasElection() || request.getJobControl())
@@ -258,36 +251,6 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
             warn(PodStanding.OF_COPY);
         }
         hold.begin();
-    }
-
-    /** The request without its token, and without unknown fields, which need far more than their bytes. */
-    private static HoldRequest.Hold stored(HoldRequest.Hold received) {
-        UnknownFieldSet none = UnknownFieldSet.getDefaultInstance();
-        HoldRequest.Hold.Builder request = received.toBuilder().clearBearerToken().setUnknownFields(none);
-        if (received.hasWait()) {
-            request.setWait(received.getWait().toBuilder().setUnknownFields(none));
-        }
-        if (received.hasJob()) {
-            JobSpec.Builder job = request.getJobBuilder().clearFinishWithin().setUnknownFields(none);
-            if (job.hasCatchUp()) {
-                job.getCatchUpBuilder().setUnknownFields(none);
-            }
-            if (job.hasTimeLimit()) {
-                job.getTimeLimitBuilder().setUnknownFields(none);
-            }
-        }
-        if (received.hasLocks()) {
-            request.getLocksBuilder().setUnknownFields(none);
-        }
-        if (received.hasGroup()) {
-            GroupSpec.Builder group = request.getGroupBuilder().setUnknownFields(none);
-            group.getFinishWithinBuilder().setUnknownFields(none);
-            group.getReturnWithinBuilder().setUnknownFields(none);
-            if (group.hasSettleAfter()) {
-                group.getSettleAfterBuilder().setUnknownFields(none);
-            }
-        }
-        return request.build();
     }
 
     /**
@@ -305,131 +268,17 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         return owner;
     }
 
-    /** The services check the names of locks and elections. */
     private @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, String token) {
         int holdsMax = service.settings().limits().waitsMax();
-        if (memory.holdsLike(request) >= holdsMax) {
-            return Errors.connectionLimit("holds of this kind", holdsMax);
-        }
-        if (request.getValue().size() > VALUE_BYTES_MAX) {
-            return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
-                    "has %s bytes; allowed: at most %s".formatted(request.getValue().size(),
-                            VALUE_BYTES_MAX));
-        }
-        if (request.getSerializedSize() > REQUEST_BYTES_MAX) {
-            return tooLarge("hold", request.getSerializedSize(), REQUEST_BYTES_MAX);
-        }
-        if (token.length() > TOKEN_BYTES_MAX) {
-            return tooLarge("bearer_token", token.length(), TOKEN_BYTES_MAX);
-        }
-        Duration wait = request.getWait();
-        if (wait.getSeconds() < 0 || wait.getNanos() < 0) {
-            return invalid("wait", "is negative; use 0 to try once, or leave it out to wait without a limit");
-        }
-        if (request.getPermits() < 0 || request.getPermits() > Limits.HOLDERS_MAX) {
-            return invalid("permits",
-                    "is %s; allowed: 1 to %s".formatted(request.getPermits(), Limits.HOLDERS_MAX));
-        }
-        boolean hasPermits = request.getPermits() > 0;
-        return switch (request.getTargetCase()) {
-            case LOCK -> request.getShared() && hasPermits || !request.getValue().isEmpty()
-                    ? invalid("lock", "can have shared or permits, but not both, and no value")
-                    : null;
-            case LOCKS -> LockSetHold.refusal(request, session());
-            case KEY -> request.getShared() || hasPermits
-                    ? invalid("key", "is no lock; remove shared and permits")
-                    : null;
-            case ELECTION -> request.getShared() || hasPermits
-                    ? invalid("election", "has one leader; remove shared and permits")
-                    : null;
-            case JOB -> request.getShared() || hasPermits || !request.getValue().isEmpty()
-                    ? invalid("job", "has one run at a time; remove shared, permits and value")
-                    : refusalOfName("job", request.getJob().getName(), JobRecord.KEY_PREFIX.length());
-            case GROUP -> refusalOfGroup(request);
-            case SHARD_OF -> request.getShared() || hasPermits || request.hasWait()
-                    || !request.getValue().isEmpty()
-                            ? invalid("shard_of", "waits for a shard; remove shared, permits, wait and value")
-                            : refusalOfName("group", request.getShardOf(), GroupHold.NAME_ADDITION_MAX);
-            case TARGET_NOT_SET ->
-                    invalid("hold", "has no name; set lock, locks, election, job, group, shard_of or key");
-        };
+        return memory.holdsLike(request) >= holdsMax
+                ? Errors.connectionLimit("holds of this kind", holdsMax)
+                : HoldRequests.refusal(request, token, session());
     }
 
-    private @Nullable StatusRuntimeException refusalOfGroup(HoldRequest.Hold request) {
-        GroupSpec group = request.getGroup();
-        int shardsMax = GroupSettings.SHARDS_MAX;
-        if (request.getShared() || request.getPermits() > 0 || request.hasWait()) {
-            return invalid("group", "is joined without a limit in time; remove shared, permits and wait");
+    private void set(HoldRequest.Set set) {
+        if (byId.get(set.getId()) instanceof RegistrationHold registration) {
+            registration.set(set);
         }
-        if (group.getShards() < 0 || group.getShards() > shardsMax) {
-            return invalid("shards", "is %s; allowed: 0 to %s".formatted(group.getShards(), shardsMax));
-        }
-        if (group.getMaxShards() < 0 || group.getMaxShards() > shardsMax) {
-            return invalid("max_shards",
-                    "is %s; allowed: 0 to %s".formatted(group.getMaxShards(), shardsMax));
-        }
-        if (group.getMaxShards() > 0 && group.getShards() == 0) {
-            return invalid("max_shards", "has no effect in a group without shards; set shards too");
-        }
-        if (group.getPreviousShardsList().stream()
-                .anyMatch(shard -> shard < 0 || shard >= group.getShards())) {
-            return invalid("previous_shards",
-                    "has a number outside the %s shards".formatted(group.getShards()));
-        }
-        if (!isAtMost(group.getFinishWithin(), ReplicaTimes.FINISH_SECONDS_MAX)) {
-            return invalid("finish_within", "is negative or too long; allowed: 0 to 24h");
-        }
-        if (!isAtMost(group.getSettleAfter(), ReplicaTimes.WAIT_SECONDS_MAX)) {
-            return invalid("settle_after", "is negative or too long; allowed: 0 to 1h");
-        }
-        if (!isAtMost(group.getReturnWithin(), ReplicaTimes.WAIT_SECONDS_MAX)) {
-            return invalid("return_within", "is negative or too long; allowed: 0 to 1h");
-        }
-        if (request.getValue().size() > GroupSettings.VALUE_BYTES_MAX) {
-            return invalid(ErrorReason.ERROR_REASON_VALUE_TOO_LARGE, "value",
-                    "has %s bytes; allowed for a replica: at most %s".formatted(request.getValue().size(),
-                            GroupSettings.VALUE_BYTES_MAX));
-        }
-        if (GroupReader.collides(ScopedNames.local(group.getName()))) {
-            return invalid(ErrorReason.ERROR_REASON_NAME_INVALID, "group", """
-                    has a slash before "replica-", "shard-" or "count-" and a digit, as the keys and locks \
-                    of groups have; choose another name""");
-        }
-        return refusalOfName("group", group.getName(), GroupHold.NAME_ADDITION_MAX);
-    }
-
-    private static boolean isAtMost(Duration time, long seconds) {
-        return Durations.isValid(time) && !Durations.isNegative(time)
-                && Durations.compare(time, Durations.fromSeconds(seconds)) <= 0;
-    }
-
-    /** The services would name a longer key or lock, which the client does not know. */
-    private @Nullable StatusRuntimeException refusalOfName(String field, String name, int addedLength) {
-        Reply.Refused refused = NameCheck.refusal(field, name);
-        if (refused != null) {
-            return Errors.refused(refused);
-        }
-        String namespace = ScopedNames.namespace(session().namespace(), name);
-        int lengthMax = Limits.NAME_BYTES_MAX - namespace.length() - 1 - addedLength;
-        int length = ScopedNames.local(name).length();
-        return length > lengthMax
-                ? invalid(ErrorReason.ERROR_REASON_NAME_INVALID, field,
-                        "has a name of %s characters; allowed in this namespace: at most %s"
-                                .formatted(length, lengthMax))
-                : null;
-    }
-
-    private static StatusRuntimeException tooLarge(String field, int bytes, int bytesMax) {
-        return invalid(ErrorReason.ERROR_REASON_REQUEST_TOO_LARGE, field,
-                "has %s bytes; allowed: at most %s".formatted(bytes, bytesMax));
-    }
-
-    static StatusRuntimeException invalid(String field, String text) {
-        return invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID, field, text);
-    }
-
-    private static StatusRuntimeException invalid(ErrorReason reason, String field, String text) {
-        return Errors.invalid(reason, List.of(Errors.violation(field, field + " " + text)));
     }
 
     private void drop(HoldRequest.Drop drop) {
@@ -455,6 +304,7 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
 
     @Override
     public void onReady() {
+        sendStates();
         readOn();
     }
 
@@ -495,6 +345,18 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
         }
     }
 
+    /** Other clients can change a key again and again, so only the latest state waits for a slow client. */
+    void report(HoldResponse.Registered state) {
+        unsentStates.put(state.getId(), state);
+        sendStates();
+    }
+
+    private void sendStates() {
+        while (!unsentStates.isEmpty() && call.isReady()) {
+            send(HoldResponse.newBuilder().setRegistered(unsentStates.pollFirstEntry().getValue()));
+        }
+    }
+
     /** Asks the client for a sign of life. All jobs that ask until its answer share one message. */
     void wake(JobHold job) {
         waking.add(job);
@@ -518,10 +380,8 @@ final class HoldStream extends ServerCall.Listener<HoldRequest> {
     /** Sends the last message about a hold. */
     void ended(long id, Status status, String reason) {
         byId.remove(id);
-        HoldResponse.Builder response = HoldResponse.newBuilder();
-        response.getEndedBuilder().setId(id).setReason(reason).setCode(status.getCode().name())
-                .setMessage(Objects.requireNonNullElse(status.getDescription(), ""));
-        send(response);
+        unsentStates.remove(id);
+        send(HoldResponse.newBuilder().setEnded(Hold.end(id, status, reason)));
     }
 
     /** Nothing of a hold is left in the cluster. */

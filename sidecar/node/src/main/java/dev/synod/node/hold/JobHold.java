@@ -6,6 +6,7 @@ import dev.synod.api.ClaimCalls;
 import dev.synod.api.ScopedNames;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
@@ -21,7 +22,6 @@ import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobRecord;
 import dev.synod.job.JobSettings;
-import dev.synod.job.JobWatches;
 import dev.synod.job.Report;
 import dev.synod.job.RestoredJobs;
 import dev.synod.job.Run;
@@ -187,13 +187,13 @@ final class JobHold extends Hold implements JobOwner {
 
     /** It does not use {@link #caller}, so that the first read still checks the token. */
     @Override
-    public Runnable watch(JobWatches.Events events) {
-        return new RecordWatch(client, storedName(), events).ofJob();
+    public Runnable watch(KeyWatches.Events events) {
+        return new RecordWatch(client, JobRecord.KEY_PREFIX, storedName(), events).ofKey();
     }
 
     @Override
-    public Runnable watchFolder(String folder, JobWatches.Events events) {
-        return new RecordWatch(client, folder, events).ofFolder();
+    public Runnable watchFolder(String folder, KeyWatches.Events events) {
+        return new RecordWatch(client, JobRecord.KEY_PREFIX, folder, events).ofFolder();
     }
 
     @Override

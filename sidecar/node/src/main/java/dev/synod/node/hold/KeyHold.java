@@ -5,7 +5,6 @@ import dev.synod.api.ClaimCalls;
 import dev.synod.claim.CallError;
 import dev.synod.claim.KeyClaim;
 import dev.synod.coordination.v1.AttachSessionResponse;
-import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
@@ -15,7 +14,6 @@ import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
-import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.Objects;
@@ -111,15 +109,7 @@ final class KeyHold extends Hold implements KeyClaim.Owner {
 
     @Override
     public Runnable delete(long revision, Runnable deleted, Consumer<CallError> failed) {
-        var delete = DeleteValueRequest.newBuilder().setNamespace(session.namespace())
-                .setKey(request.getKey()).setIfModRevision(revision);
-        return send(ValueServiceGrpc.getDeleteValueMethod(), delete.build(), response -> deleted.run(),
-                failed);
-    }
-
-    private <Q, R> Runnable send(MethodDescriptor<Q, R> method, Q message, Consumer<R> answered,
-            Consumer<CallError> failed) {
-        return call(method, message, false, answered, error -> failed.accept(ClaimCalls.error(error)));
+        return deleteKey(request.getKey(), revision, deleted, failed);
     }
 
     @Override

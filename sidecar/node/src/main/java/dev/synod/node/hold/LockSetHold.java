@@ -36,7 +36,7 @@ final class LockSetHold extends Hold implements SetClaim.Owner {
     /** Checks all names first, so that an invalid request does not wait for other locks. */
     static @Nullable StatusRuntimeException refusal(HoldRequest.Hold request, HoldSession session) {
         if (request.getPermits() > 0 || !request.getValue().isEmpty()) {
-            return HoldStream.invalid("locks", "can have shared, but no permits and no value");
+            return HoldRequests.invalid("locks", "can have shared, but no permits and no value");
         }
         try {
             for (String name : LockOrder.of(request.getLocks().getNamesList(), session::stored)) {

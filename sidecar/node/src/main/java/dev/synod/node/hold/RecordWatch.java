@@ -2,6 +2,7 @@ package dev.synod.node.hold;
 
 import com.google.protobuf.util.Durations;
 import dev.synod.api.ScopedNames;
+import dev.synod.claim.KeyWatches;
 import dev.synod.coordination.v1.AccessServiceGrpc;
 import dev.synod.coordination.v1.CheckAccessRequest;
 import dev.synod.coordination.v1.KeyRange;
@@ -10,36 +11,41 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.Verb;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
-import dev.synod.job.JobRecord;
-import dev.synod.job.JobWatches;
 import dev.synod.node.rpc.LocalClient;
 import dev.synod.node.rpc.LocalStream;
 import io.grpc.StatusRuntimeException;
 import org.jspecify.annotations.Nullable;
 
-/** One call for {@link JobWatches}, with the rights of the client. */
+/** One call for {@link KeyWatches}, with the rights of the client. */
 final class RecordWatch implements LocalStream.Receiver<WatchValuesResponse> {
     /** Nothing reads the bookmarks, because a watch without a quorum ends by itself. */
     private static final long BOOKMARK_SECONDS = 60;
 
     private final LocalClient client;
+    private final String keyPrefix;
     private final String namespace;
     private final String name;
-    private final JobWatches.Events events;
+    private final KeyWatches.Events events;
     private final LocalStream<WatchValuesRequest, WatchValuesResponse> watch;
 
-    /** @param stored a job or a folder, as {@code NAMESPACE/NAME} */
-    RecordWatch(LocalClient client, String stored, JobWatches.Events events) {
+    /**
+     * Prepares a watch.
+     *
+     * @param keyPrefix what the key of a claim has before its name
+     * @param stored a claim or a folder, as {@code NAMESPACE/NAME}
+     */
+    RecordWatch(LocalClient client, String keyPrefix, String stored, KeyWatches.Events events) {
         this.client = client;
+        this.keyPrefix = keyPrefix;
         this.namespace = stored.substring(0, stored.indexOf('/'));
         this.name = stored.substring(namespace.length() + 1);
         this.events = events;
         this.watch = client.stream(ValueServiceGrpc.getWatchValuesMethod(), this);
     }
 
-    /** Watches the record of the job, and returns an action that cancels the call. */
-    Runnable ofJob() {
-        start(KeyRange.newBuilder().setKey(JobRecord.KEY_PREFIX + name));
+    /** Watches the key of the claim, and returns an action that cancels the call. */
+    Runnable ofKey() {
+        start(KeyRange.newBuilder().setKey(keyPrefix + name));
         return watch::cancel;
     }
 
@@ -47,7 +53,7 @@ final class RecordWatch implements LocalStream.Receiver<WatchValuesResponse> {
     Runnable ofFolder() {
         var check = client.unary(AccessServiceGrpc.getCheckAccessMethod(), answer -> {
             if (answer.getAllowed() && !answer.getOnlyAudited()) {
-                start(KeyRange.newBuilder().setPrefix(JobRecord.KEY_PREFIX + name));
+                start(KeyRange.newBuilder().setPrefix(keyPrefix + name));
             } else {
                 events.ended();
             }
@@ -72,7 +78,7 @@ final class RecordWatch implements LocalStream.Receiver<WatchValuesResponse> {
         }
         for (ValueEvent event : response.getChanges().getEventsList()) {
             String key = event.hasPut() ? event.getPut().getKey() : event.getDeletion().getKey();
-            events.changed(ScopedNames.stored(namespace, key.substring(JobRecord.KEY_PREFIX.length())),
+            events.changed(ScopedNames.stored(namespace, key.substring(keyPrefix.length())),
                     event.hasPut() ? event.getPut().getModRevision() : event.getDeletion().getRevision());
         }
     }

@@ -363,8 +363,8 @@ public final class Errors {
     /** The limit of connections with open calls is reached. */
     static StatusRuntimeException tooManyConnections(int bound) {
         return connectionsFull(bound, """
-                this sidecar has %s connections with open calls, which is the maximum; use one channel for \
-                all calls of an application, and close unused channels"""
+                this sidecar has %s connections with open calls, which is the maximum; use one client or \
+                one channel for all calls of a process, and close unused clients and watches"""
                 .formatted(bound));
     }
 

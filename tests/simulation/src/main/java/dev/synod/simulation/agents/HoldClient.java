@@ -2,6 +2,7 @@ package dev.synod.simulation.agents;
 
 import dev.synod.agent.SessionMessage;
 import dev.synod.claim.CallError;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.SetQueue;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with a crowd of sets and keys. Its work uses the whole guarantee, also after its connection has
- * broken. It either attaches again after a break, as the Java client does for locks, or its session has only
- * one stream.
+ * A client with a crowd of sets, keys and registrations. Its work uses the whole guarantee, also after its
+ * connection has broken. It either attaches again after a break, as the Java client does for locks, or its
+ * session has only one stream.
  */
 final class HoldClient implements SessionOwner {
     static final String KEEPS_GUARANTEE = "holds: a guarantee outlasts its connection";
@@ -22,6 +23,7 @@ final class HoldClient implements SessionOwner {
     private final Pods pods;
     private final Application session;
     private final SetQueue sets;
+    private final KeyWatches watches;
     private final boolean attachesAgain;
     private final int worksMax;
     private final List<HoldWork> works = new ArrayList<>();
@@ -38,6 +40,7 @@ final class HoldClient implements SessionOwner {
         this.worksMax = 3 + pods.random().below(6);
         this.session = new Application(pods, pods.newPod("client"), promises, this);
         this.sets = new SetQueue(session);
+        this.watches = new KeyWatches(session);
         this.guaranteedMillis = pods.nowMillis();
         after(0, this::work);
     }
@@ -48,6 +51,10 @@ final class HoldClient implements SessionOwner {
 
     SetQueue sets() {
         return sets;
+    }
+
+    KeyWatches watches() {
+        return watches;
     }
 
     List<HoldWork> works() {
@@ -75,9 +82,11 @@ final class HoldClient implements SessionOwner {
             guaranteedMillis = pods.nowMillis();
             if (!isStopped && works.size() < worksMax && holds.isBusy()) {
                 String name = "hold-" + ++started;
-                works.add(pods.random().chance(0.8)
-                        ? new SetWork(holds, this, name)
-                        : new KeyWork(holds, this, name));
+                works.add(switch (pods.random().below(10)) {
+                    case 0, 1 -> new KeyWork(holds, this, name);
+                    case 2, 3 -> new RegistrationWork(holds, this, name);
+                    default -> new SetWork(holds, this, name);
+                });
                 works.getLast().begin();
             }
         } else if (isStopped || pods.outside().isHealed()

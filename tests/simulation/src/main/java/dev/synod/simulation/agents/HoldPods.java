@@ -6,6 +6,7 @@ import dev.synod.state.Command;
 import dev.synod.state.KeyValue;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,6 +43,9 @@ final class HoldPods {
 
     final Pods pods;
     final HoldOracle oracle;
+    final RegistrationOracle registrations;
+    /** The registrations whose sessions were lost, until another client continues them. */
+    final ArrayDeque<RegistrationWork> interrupted = new ArrayDeque<>();
     final List<String> locks;
     final List<String> keys = List.of(KEYS + 0, KEYS + 1, KEYS + 2);
 
@@ -56,6 +60,7 @@ final class HoldPods {
         this.pods = pods;
         this.promises = promises;
         this.oracle = new HoldOracle(promises);
+        this.registrations = new RegistrationOracle(promises);
         this.administrator = pods.newPod("administrator");
         this.locks = IntStream.range(0, 2 + pods.random().below(4)).mapToObj(i -> "set/" + i).toList();
         int waits = 1 + pods.random().below(4);
@@ -69,7 +74,8 @@ final class HoldPods {
         return Stream.concat(Arrays.stream(HoldFault.values()).map(HoldFault::text),
                 Stream.of(CallLimits.CONNECTION_FULL, CallLimits.SIDECAR_FULL, CallLimits.NO_WATCH,
                         HoldClient.KEEPS_GUARANTEE, SetWork.GRANTED, SetWork.LOSES,
-                        KeyWork.GRANTED, KeyWork.LOSES, KeyWork.UNCERTAIN))
+                        KeyWork.GRANTED, KeyWork.LOSES, KeyWork.UNCERTAIN, RegistrationWork.STORED,
+                        RegistrationWork.STANDS_BY, RegistrationWork.CONTINUES))
                 .toList();
     }
 
@@ -96,6 +102,9 @@ final class HoldPods {
     void replace(HoldClient client) {
         if (clients.remove(client)) {
             pods.kill(client.session().pod());
+            client.works().stream().filter(RegistrationWork.class::isInstance)
+                    .map(RegistrationWork.class::cast).filter(work -> !work.isDropped())
+                    .forEach(interrupted::add);
             if (!pods.outside().isHealed()) {
                 clients.add(new HoldClient(this, promises));
             }
@@ -110,7 +119,11 @@ final class HoldPods {
     @Nullable
     String unfinished() {
         List<HoldWork> works = clients.stream().flatMap(client -> client.works().stream()).toList();
-        return works.isEmpty() ? oracle.leftBehind(locks) : works.getFirst() + " has not ended";
+        if (!works.isEmpty()) {
+            return works.getFirst() + " has not ended";
+        }
+        String left = oracle.leftBehind(locks);
+        return left == null ? registrations.leftBehind() : left;
     }
 
     private void strikeLater() {
@@ -125,7 +138,7 @@ final class HoldPods {
     private void strike(HoldFault fault) {
         HoldClient client = pods.any(clients);
         AgentProcess agent = pods.any(pods.agents());
-        String key = pods.any(keys);
+        String key = pods.any(pods.random().chance(0.7) ? keys : RegistrationOracle.KEYS);
         pods.count(fault.text());
         pods.outside().note(fault.ordinal(),
                 () -> "!! " + fault.text() + ": one of " + client + ", " + agent.host() + ", " + key);
@@ -141,9 +154,10 @@ final class HoldPods {
             case KEY_IS_REPLACED -> pods.send(administrator,
                     Command.Commit.of(Request.NONE, new Operation.Put(key, Bytes.EMPTY)));
             case KEY_IS_DELETED -> {
-                KeyValue value = oracle.value(key);
+                KeyValue value = keys.contains(key) ? oracle.value(key) : registrations.value(key);
                 if (value != null) {
                     oracle.deletesByForce(value.modRevision());
+                    registrations.deletesByForce(value.modRevision());
                     pods.send(administrator, KeyWork.deletion(key, value.modRevision()));
                 }
             }

@@ -3,12 +3,12 @@ package dev.synod.simulation.agents;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.CallError;
 import dev.synod.claim.Claim;
+import dev.synod.claim.KeyWatches;
 import dev.synod.claim.Standing;
 import dev.synod.job.JobClaim;
 import dev.synod.job.JobOwner;
 import dev.synod.job.JobQueue;
 import dev.synod.job.JobRecord;
-import dev.synod.job.JobWatches;
 import dev.synod.state.Claimant;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
@@ -37,7 +37,7 @@ abstract class JobClient implements JobOwner {
 
     final Pods pods;
     final Application application;
-    final JobWatches watches;
+    final KeyWatches watches;
     /** One turn at a time, so that a single other job can make the claim wait. */
     final JobQueue queue;
     /** The number of its claims so far. */
@@ -47,7 +47,7 @@ abstract class JobClient implements JobOwner {
     JobClient(Pods pods, Application application) {
         this.pods = pods;
         this.application = application;
-        this.watches = new JobWatches(application);
+        this.watches = new KeyWatches(application);
         this.queue = new JobQueue(application, 1);
     }
 
@@ -117,7 +117,7 @@ abstract class JobClient implements JobOwner {
     }
 
     @Override
-    public Runnable watch(JobWatches.Events events) {
+    public Runnable watch(KeyWatches.Events events) {
         return application.call(new Frame.WatchKey(0, JobOracle.KEY, 0, true), frame -> {
             if (frame instanceof Frame.KeyChange change && change.isFirst()) {
                 events.started();
@@ -130,7 +130,7 @@ abstract class JobClient implements JobOwner {
     }
 
     @Override
-    public Runnable watchFolder(String folder, JobWatches.Events events) {
+    public Runnable watchFolder(String folder, KeyWatches.Events events) {
         throw new IllegalStateException("a session of the model has only one job");
     }
 

@@ -128,6 +128,11 @@ final class KeyWork implements HoldWork, KeyClaim.Owner {
 
     @Override
     public Runnable delete(long revision, Runnable deleted, Consumer<CallError> failed) {
+        return delete(session, key, revision, deleted, failed);
+    }
+
+    static Runnable delete(Application session, String key, long revision, Runnable deleted,
+            Consumer<CallError> failed) {
         return session.commit(deletion(key, revision), 0, committed -> {
             if (committed.succeeded()) {
                 deleted.run();

@@ -1,6 +1,5 @@
-package dev.synod.job;
+package dev.synod.claim;
 
-import dev.synod.claim.ClaimSession;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,18 +8,20 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches by which the claims of one session learn that their records have changed. All methods run on
- * the event loop of the session.
+ * The watches by which the jobs or the registrations of one session learn that their keys have changed. All
+ * methods run on the event loop of the session.
  *
- * <p>A job has a watch of its own, which needs no other right than the job does. Members allow only some
- * thousand watches, so further jobs share one for each folder: their names up to the first slash, or else the
- * namespace. A claim without a working watch must poll.
+ * <p>A claim has a watch of its own, which needs no other right than the claim does. Members allow only some
+ * thousand watches, so further claims share one for each folder: their names up to the first slash, or else
+ * the namespace. A claim without a working watch must poll.
  */
-public final class JobWatches {
+public final class KeyWatches {
     /** Stands for changes that a watch has not seen. */
-    static final long UNKNOWN_REVISION = Long.MAX_VALUE;
-    static final int SINGLE_MAX = 16;
-    static final int FOLDERS_MAX = 16;
+    public static final long UNKNOWN_REVISION = Long.MAX_VALUE;
+    /** The watches for single names. */
+    public static final int SINGLE_MAX = 16;
+    /** The watches for folders. */
+    public static final int FOLDERS_MAX = 16;
     /** A watch that was refused is not requested again for this time. */
     private static final long REFUSED_NANOS = 10_000_000_000L;
 
@@ -28,12 +29,27 @@ public final class JobWatches {
     private final Map<String, Watch> singles = new TreeMap<>();
     private final Map<String, Watch> folders = new TreeMap<>();
 
+    /** Makes the calls for the watches of one claim. */
+    public interface Source {
+        /** Returns the name of the claim as {@code NAMESPACE/NAME}. */
+        String storedName();
+
+        /** Watches its key until that is cancelled or fails, also after the claim has ended. */
+        Runnable watch(Events events);
+
+        /**
+         * The same for the keys of all claims whose stored names begin with {@code folder}. If the client
+         * may not read all of them, the watch ends without a call that would be denied.
+         */
+        Runnable watchFolder(String folder, Events events);
+    }
+
     /** Receives the events of one call for a watch, until that is cancelled. */
     public interface Events {
         /** All later changes will be reported. */
         void started();
 
-        /** The record of the job {@code NAMESPACE/NAME} was written or deleted at this revision. */
+        /** The key of the claim {@code NAMESPACE/NAME} was written or deleted at this revision. */
         void changed(String name, long revision);
 
         /** The watch was refused, or has ended. */
@@ -41,33 +57,33 @@ public final class JobWatches {
     }
 
     /** Creates an instance without watches. */
-    public JobWatches(ClaimSession session) {
+    public KeyWatches(ClaimSession session) {
         this.session = session;
     }
 
     /** Returns a follower that does nothing until it is renewed. {@code changed} receives revisions. */
-    Follower follower(JobOwner owner, LongConsumer changed) {
+    public Follower follower(Source owner, LongConsumer changed) {
         return new Follower(owner, changed);
     }
 
     /** The part of one claim in a watch. */
-    final class Follower {
-        private final JobOwner owner;
+    public final class Follower {
+        private final Source owner;
         private final LongConsumer changed;
         private @Nullable Watch watch;
 
-        private Follower(JobOwner owner, LongConsumer changed) {
+        private Follower(Source owner, LongConsumer changed) {
             this.owner = owner;
             this.changed = changed;
         }
 
         /** Whether each change is reported. When that begins, {@link #UNKNOWN_REVISION} is reported. */
-        boolean isWatching() {
+        public boolean isWatching() {
             return watch != null && watch.isStarted;
         }
 
         /** Joins a watch if there is room, and opens it again if it has ended. */
-        void renew() {
+        public void renew() {
             if (watch == null) {
                 watch = watchFor(owner.storedName());
                 if (watch == null) {
@@ -82,7 +98,8 @@ public final class JobWatches {
             watch.open(owner);
         }
 
-        void leave() {
+        /** Cancels the watch, unless others use it. */
+        public void leave() {
             Watch left = watch;
             watch = null;
             if (left != null) {
@@ -109,7 +126,7 @@ public final class JobWatches {
     private final class Watch implements Events {
         private final String name;
         private final boolean isFolder;
-        /** By the name of the job. */
+        /** By the name of the claim. */
         private final Map<String, List<Follower>> followers = new TreeMap<>();
         private Runnable cancel = () -> {};
         private boolean isOpen;
@@ -121,7 +138,7 @@ public final class JobWatches {
             this.isFolder = isFolder;
         }
 
-        void open(JobOwner owner) {
+        void open(Source owner) {
             if (!isOpen && session.nowNanos() - openAtNanos >= 0) {
                 isOpen = true;
                 cancel = isFolder ? owner.watchFolder(name, this) : owner.watch(this);
@@ -140,12 +157,12 @@ public final class JobWatches {
         @Override
         public void started() {
             isStarted = true;
-            List.copyOf(followers.keySet()).forEach(job -> changed(job, UNKNOWN_REVISION));
+            List.copyOf(followers.keySet()).forEach(each -> changed(each, UNKNOWN_REVISION));
         }
 
         @Override
-        public void changed(String job, long revision) {
-            for (Follower follower : List.copyOf(followers.getOrDefault(job, List.of()))) {
+        public void changed(String stored, long revision) {
+            for (Follower follower : List.copyOf(followers.getOrDefault(stored, List.of()))) {
                 follower.changed.accept(revision);
             }
         }
