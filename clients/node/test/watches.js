@@ -72,10 +72,13 @@ test("a slow onChange does not delay its cache, and then gets the newest view", 
 
 test("a cache fails like a read at its start, and outlasts a later refusal", async (t) => {
   await assert.rejects(synod.cache("a b"), { code: "NAME_INVALID" });
-  const view = `HTTP/1.1 200 OK\r\n\r\n${JSON.stringify({ snapshot: { values: [] }, revision: "1" })}\n`;
-  const refusal = `HTTP/1.1 403 Forbidden\r\n\r\n${JSON.stringify({ error: { reason: "PERMISSION_DENIED", message: "no right" } })}`;
+  const view = (socket) => {
+    socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-watches\r\n\r\n");
+    socket.once("data", (line) => socket.end(`${parseInt(line)} ${JSON.stringify({ snapshot: { values: [] }, revision: "1" })}\n`));
+  };
+  const refusal = (socket) => socket.end(`HTTP/1.1 403 Forbidden\r\n\r\n${JSON.stringify({ error: { reason: "PERMISSION_DENIED", message: "no right" } })}`);
   const answers = [view, refusal, refusal, view];
-  const { endpoint } = await listen(t, (socket) => socket.on("error", () => {}).once("data", () => socket.end(answers.shift())));
+  const { endpoint } = await listen(t, (socket) => socket.on("error", () => {}).once("data", () => answers.shift()?.(socket)));
   const onChange = t.mock.fn();
   const client = sidecar.client({ endpoint, log: (line) => logged.push(line) });
   const cache = await client.cache("", { onChange });
