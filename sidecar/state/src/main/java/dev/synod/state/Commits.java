@@ -67,9 +67,11 @@ final class Commits {
         return switch (compare) {
             case Compare.OfNumber c ->
                     c.relation().holds(Long.compare(number(c.target(), current(c.key())), c.number()));
-            case Compare.OfValue c -> current(c.key()) instanceof KeyValue there
-                    && c.relation()
-                            .holds(Arrays.compareUnsigned(there.value().array(), c.value().array()));
+            case Compare.OfValue c -> {
+                KeyValue there = current(c.key());
+                yield there != null && c.relation()
+                        .holds(Arrays.compareUnsigned(there.value().array(), c.value().array()));
+            }
             case Compare.Exists c -> c.exists() == (current(c.key()) != null);
             case Compare.Unchanged c -> values.isUnchanged(c.range(), c.since());
         };

@@ -69,6 +69,9 @@ final class CommandFormsTest {
                                 new Operation.Delete(new KeyRange("a", "b"))),
                         List.of(new Operation.Range(KeyRange.of("k"), 9, true)),
                         List.of(new Fence(Domain.ELECTION, "e", 7))));
+        assertForm("0d" + REQUEST_HEX + "01000000 03 010061 010062 0800000000000000" + "00000000".repeat(3),
+                new Command.Commit(REQUEST, List.of(new Compare.Unchanged(new KeyRange("a", "b"), 8)),
+                        List.of(), List.of(), List.of()));
         assertForm("0e 0700000000000000", new Command.Compact(7));
         assertForm("0f 0100000000000000 0200000000000000", new Command.NewEra(new UUID(1, 2)));
         assertForm("10 0500000000000000 0600000000000000 01006c 01006f 0700000000000000",
