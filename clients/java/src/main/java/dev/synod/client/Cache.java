@@ -52,7 +52,7 @@ public final class Cache implements AutoCloseable {
     private volatile Snapshot newest = view;
     private volatile boolean awaitsBoundKeys;
     private long heardNanos;
-    private long graceUntilNanos;
+    private volatile long graceUntilNanos;
     private int boundBeforeOutage;
     private volatile @Nullable ValueWatch watch;
     private volatile long listedNanos;
@@ -122,6 +122,9 @@ public final class Cache implements AutoCloseable {
         long deadlineNanos = client.time().nanos() + client.callNanos();
         checkOpen();
         for (long reached = revision; reached < wanted; reached = revision) {
+            if (awaitsBoundKeys) { // the cluster works, and the cache itself holds the changes back
+                deadlineNanos = graceUntilNanos + client.callNanos();
+            }
             if (deadlineNanos - client.time().nanos() <= 0) {
                 throw new CoordinationException(Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_UNSPECIFIED,
                         """

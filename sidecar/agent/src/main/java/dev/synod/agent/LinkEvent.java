@@ -19,7 +19,11 @@ public sealed interface LinkEvent extends AgentEvent.OfLinks {
     /** The member has answered a probe. A refusal is an answer too. */
     record ProbeAnswered(long link, long probe) implements LinkEvent {}
 
-    /** @param isEven whether the member knows that no other voter has clearly fewer agents */
+    /**
+     * The member has answered an echo.
+     *
+     * @param isEven whether it knows that no other voter has clearly fewer agents
+     */
     record Echoed(long link, long echo, boolean isEven) implements LinkEvent {}
 
     /** A probe or an echo could not be delivered. */

@@ -146,7 +146,7 @@ final class JobRunner implements RunnerHost {
             case WAKE -> Objects.requireNonNull(session)
                     .send(HoldRequest.newBuilder().setAwake(HoldRequest.Awake.getDefaultInstance()));
             case ENDED -> rules.holdEnded(message.getEnded().getReason(), message.getEnded().getMessage());
-            case OPENED, PONG, MESSAGE_NOT_SET -> {}
+            case OPENED, PONG, REGISTERED, MESSAGE_NOT_SET -> {}
         }
     }
 

@@ -49,8 +49,11 @@ final class PlainValues {
     private boolean holds(Compare compare, long revision, long compacted) {
         return switch (compare) {
             case Compare.Exists c -> c.exists() == (at(c.key(), revision) != null);
-            case Compare.OfValue c -> at(c.key(), revision) instanceof KeyValue there
-                    && is(Arrays.compareUnsigned(there.value().array(), c.value().array()), c.relation());
+            case Compare.OfValue c -> {
+                KeyValue there = at(c.key(), revision);
+                yield there != null
+                        && is(Arrays.compareUnsigned(there.value().array(), c.value().array()), c.relation());
+            }
             case Compare.Unchanged c -> compacted <= c.since() && c.since() <= revision
                     && rows.entrySet().stream().filter(key -> c.range().contains(key.getKey()))
                             .allMatch(key -> key.getValue().getLast().revision <= c.since());

@@ -235,7 +235,7 @@ final class OverviewSearch {
     boolean shows(StateMachine state, StuckWork work) {
         Session holder = state.session(work.getClaimant().getSessionId());
         return shows(work.getNamespace() + '/' + work.getName(),
-                Stream.ofNullable(holder).map(Handovers.Client::of));
+                holder == null ? Stream.empty() : Stream.of(Handovers.Client.of(holder)));
     }
 
     boolean shows(Handovers.Handover handover) {
