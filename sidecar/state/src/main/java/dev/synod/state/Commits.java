@@ -28,8 +28,12 @@ final class Commits {
      * no reply, so all other members must do the same.
      */
     boolean isAboveLevel(Command.Commit commit) {
-        return ledger.level() < Level.RANGE_COMPARES
-                && commit.compares().stream().anyMatch(Compare.Unchanged.class::isInstance);
+        for (Compare compare : commit.compares()) {
+            if (compare instanceof Compare.Unchanged) {
+                return ledger.level() < Level.RANGE_COMPARES;
+            }
+        }
+        return false;
     }
 
     Reply commit(Command.Commit commit) {

@@ -65,7 +65,7 @@ final class RegistrationWork implements HoldWork, RegistrationClaim.Owner<String
         this.stepsLeft = pods.random().below(20);
         if (previous != null) {
             pods.count(CONTINUES);
-            sessions.addAll(previous.status.version() == 0 ? previous.sessions : Set.of());
+            sessions.addAll(previous.status.version() == 0 ? previous.sessions : List.of());
             if (previous.status.version() == 0 || previous.status.state() == State.STORED) {
                 sessions.add(previous.session());
             }

@@ -21,6 +21,7 @@ import dev.synod.node.rpc.Errors;
 import dev.synod.state.KeyRange;
 import dev.synod.state.StateMachine;
 import io.grpc.stub.StreamObserver;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -35,6 +36,8 @@ import java.util.stream.Stream;
 /** The service for overviews. It also answers without a quorum, when people need it most. */
 final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase {
     private static final Duration CONFIRMATION_MAX = Duration.ofSeconds(2);
+    /** Enough for a name with its namespace. */
+    private static final int TEXT_BYTES_MAX = 512;
 
     private final Coordinator coordinator;
     private final UnaryCalls calls;
@@ -58,9 +61,11 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
             String given = request.getPrefix();
             String stored = ScopedNames.isScoped(given) ? ScopedNames.stored("", given) : given;
             String prefix = stored.isEmpty() ? "" : fields.name("prefix", stored);
+            OverviewSelection selection = request.getSelection();
+            checkText(fields, "selection.filter", selection.getFilter());
+            checkText(fields, "selection.name", selection.getName());
             fields.check();
             Duration timeout = Collections.min(List.of(CONFIRMATION_MAX, calls.timeout().dividedBy(2)));
-            OverviewSelection selection = request.getSelection();
             boolean mayOmitNamespace = selection.getPrefixMayOmitNamespace() && !ScopedNames.isScoped(given);
             Executor turn = fields.turn();
             return coordinator.read(Consistency.linearizable(), timeout, state -> true)
@@ -72,6 +77,14 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
                             .thenApply(view -> (request.hasSelection() ? view.setSelection(selection) : view)
                                     .setConfirmed(confirmed).build()));
         });
+    }
+
+    private static void checkText(RequestFields fields, String field, String text) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > TEXT_BYTES_MAX
+                || text.chars().anyMatch(Character::isISOControl)) {
+            fields.invalid(field, "is invalid; allowed: at most %d bytes of UTF-8, without control characters"
+                    .formatted(TEXT_BYTES_MAX));
+        }
     }
 
     /** Takes turns until the search is complete. */
