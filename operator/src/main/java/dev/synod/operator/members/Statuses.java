@@ -42,7 +42,8 @@ final class Statuses {
                 electorate(status), full, status.getVersion(), status.getFault(),
                 status.getSupportsInitialState() ? status.getLevelSupported() : 0,
                 new ObservedMember.Slowness(status.getSlowness(), status.getDiskHangs(),
-                        status.getDiskSlow()));
+                        status.getDiskSlow()),
+                new ObservedMember.Agents(status.getAgents(), status.getAgentsMax()));
     }
 
     private static ObservedMember.Log log(MemberStatus status) {

@@ -7,6 +7,7 @@ import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.Storage;
 import dev.synod.operator.model.DesiredObjects;
+import dev.synod.operator.model.MemberAgents;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.FirstRevision;
 import dev.synod.operator.plan.PodSet;
@@ -49,7 +50,8 @@ public final class DesiredReader {
                                 Objects.requireNonNullElse(cluster.getMetadata().getGeneration(), 1L)),
                 spec.hibernate(),
                 Optional.ofNullable(spec.storage().replaceLostAfter()).flatMap(Durations::parse)
-                        .orElse(null));
+                        .orElse(null),
+                MemberAgents.max(spec));
     }
 
     private static FirstRevision firstRevision(@Nullable String asked) {

@@ -1,5 +1,6 @@
 package dev.synod.operator.plan;
 
+import dev.synod.spec.SidecarMemory;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -25,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  * @param restore the generation of the spec if a new cluster starts from a backup, and else empty
  * @param hibernate whether all pods are to be stopped
  * @param replaceLostAfter how long the node of a local volume may be gone; null for no limit
+ * @param memberAgentsMax the most agents of each member
  */
 public record Desired(
         int voters, int observers, long volumeBytes, long stateBytes, boolean adopt, String voterHash,
         String observerHash, String appImages, String image, boolean paused, @Nullable UUID replace,
         @Nullable UUID recoverFrom, FirstRevision firstRevision, OptionalLong restore, boolean hibernate,
-        @Nullable Duration replaceLostAfter) {
+        @Nullable Duration replaceLostAfter, int memberAgentsMax) {
     /**
      * Space for the log, for its preallocated files and for the file system itself, independent of the state.
      */
@@ -44,7 +46,8 @@ public record Desired(
             String voterHash, String observerHash, String appImages, String image, boolean paused,
             @Nullable UUID replace, @Nullable UUID recoverFrom, FirstRevision firstRevision) {
         this(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, OptionalLong.empty(), false, null);
+                paused, replace, recoverFrom, firstRevision, OptionalLong.empty(), false, null,
+                SidecarMemory.AGENTS_DEFAULT);
     }
 
     /**
@@ -58,14 +61,15 @@ public record Desired(
     /** Returns the same with volumes that keep their size. */
     public Desired withoutGrowth() {
         return new Desired(voters, observers, 0, stateBytes, adopt, voterHash, observerHash, appImages, image,
-                paused, replace, recoverFrom, firstRevision, restore, hibernate, replaceLostAfter);
+                paused, replace, recoverFrom, firstRevision, restore, hibernate, replaceLostAfter,
+                memberAgentsMax);
     }
 
     /** Returns the same without the pause. */
     public Desired resumed() {
         return new Desired(voters, observers, volumeBytes, stateBytes, adopt, voterHash, observerHash,
                 appImages, image, false, replace, recoverFrom, firstRevision, restore, hibernate,
-                replaceLostAfter);
+                replaceLostAfter, memberAgentsMax);
     }
 
     /** Hash of the desired pods of a set. */

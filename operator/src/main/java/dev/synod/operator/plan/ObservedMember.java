@@ -23,11 +23,22 @@ import org.jspecify.annotations.Nullable;
  * @param startLevelMax the highest level of an initial state that it accepts while its volume is empty; 0 if
  *     its release ignores an initial state
  * @param slowness whether its disk or its processor makes it slow
+ * @param agents the agents that it serves
  */
 public record ObservedMember(
         Phase phase, @Nullable UUID id, @Nullable UUID cluster, boolean activated, boolean ready,
         long applied, Log log, Electorate electorate, boolean diskFull, String version, String fault,
-        int startLevelMax, Slowness slowness) {
+        int startLevelMax, Slowness slowness, Agents agents) {
+    /**
+     * The agents of a member.
+     *
+     * @param max its limit; 0 if it reports none
+     */
+    public record Agents(int connected, int max) {
+        /** Of a member that reports no agents. */
+        public static final Agents NONE = new Agents(0, 0);
+    }
+
     /** Whether it is of a release before the {@link OldestRelease}. */
     boolean isTooOld() {
         return OldestRelease.refuses(version);

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Volumes whose node was deleted: {@link LostVolumes}.
  *   <li>Members whose volume is lost, damaged or to be replaced: {@link Replacement}.
  *   <li>Voters whose pods have a higher number than an unused one, as after a recovery: {@link VoterPacking}.
+ *   <li>Nothing changes if the connected agents would then not fit: {@link AgentCapacity}.
  *   <li>Voters: {@link VoterScaling}. The membership changes before the pods, and new members catch up before
  *   they vote.
  *   <li>The voters are stopped if the spec asks for a {@link Hibernation}.
@@ -38,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Planner {
     private static final List<Rule> RULES =
-            List.of(new LostVolumes(), new Replacement(), new VoterPacking(), new VoterScaling(),
-                    new Hibernation(), new ObserverScaling(), new VolumeGrowth(), new StateMemory(),
-                    new Roll());
+            List.of(new LostVolumes(), new Replacement(), new VoterPacking(), new AgentCapacity(),
+                    new VoterScaling(), new Hibernation(), new ObserverScaling(), new VolumeGrowth(),
+                    new StateMemory(), new Roll());
 
     private Planner() {}
 

@@ -39,6 +39,8 @@ public enum Reason {
     ScalingVoters,
     /** The number of observers changes. */
     ScalingObservers,
+    /** The connected agents would not fit after the requested change. */
+    TooManyAgents,
     /** A member lost its volume. */
     VolumeLost,
     /** The node with a member's volume was deleted. */

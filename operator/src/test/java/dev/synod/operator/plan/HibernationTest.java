@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.operator.plan.Confirmed.Configured;
 import dev.synod.operator.plan.Observed.Replicas;
+import dev.synod.spec.SidecarMemory;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -120,6 +121,7 @@ final class HibernationTest {
 
     private static Desired desired(int voters, int observers, boolean hibernate) {
         return new Desired(voters, observers, Scene.SIZE, Scene.STATE, false, "v0", "o0", "a0", "v0", false,
-                null, null, FirstRevision.DEFAULT, OptionalLong.empty(), hibernate, null);
+                null, null, FirstRevision.DEFAULT, OptionalLong.empty(), hibernate, null,
+                SidecarMemory.AGENTS_DEFAULT);
     }
 }

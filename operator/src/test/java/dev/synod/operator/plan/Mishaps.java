@@ -9,6 +9,7 @@ import dev.synod.operator.plan.Observed.RecoveryJob;
 import dev.synod.operator.plan.RunningPod.Image;
 import dev.synod.operator.status.PassResult;
 import dev.synod.operator.status.StatusBuilder;
+import dev.synod.spec.SidecarMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -160,7 +161,8 @@ final class Mishaps {
         String used = noted.isTooOld(image.name()) ? world.image : image.name();
         world.desired = new Desired(voters, observers, Scene.SIZE, Scene.STATE, adopt, used + spread, used,
                 "a", used, false, null, null, FirstRevision.DEFAULT,
-                fromBackup ? OptionalLong.of(1) : OptionalLong.empty(), hibernate, null);
+                fromBackup ? OptionalLong.of(1) : OptionalLong.empty(), hibernate, null,
+                SidecarMemory.AGENTS_DEFAULT);
         Upgrade upgrade = new Upgrade(noted, Optional.of(used).filter(it -> !it.equals(world.image)),
                 Optional.of(image.name()).filter(it -> !it.equals(used)), OptionalInt.empty(), Duration.ZERO,
                 Optional.empty());

@@ -9,8 +9,10 @@ import dev.synod.operator.plan.Observed.Claim;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.Observed.SidecarState;
+import dev.synod.operator.plan.ObservedMember.Agents;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import dev.synod.operator.plan.ObservedMember.Slowness;
+import dev.synod.spec.SidecarMemory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,6 +56,8 @@ final class Scene {
 
     private int wantedVoters;
     private int wantedObservers;
+    private int wantedAgents = SidecarMemory.AGENTS_DEFAULT;
+    private Agents agents = Agents.NONE;
     private String hash = "h";
     private String images = "a";
     private String image = PINNED;
@@ -118,14 +122,14 @@ final class Scene {
     static ObservedMember empty(int startLevelMax) {
         return new ObservedMember(Phase.EMPTY, null, null, false, false, 0,
                 new ObservedMember.Log(0, 0, 0, 0),
-                ObservedMember.Electorate.NONE, false, "", "", startLevelMax, Slowness.NONE);
+                ObservedMember.Electorate.NONE, false, "", "", startLevelMax, Slowness.NONE, Agents.NONE);
     }
 
     /** The same member, which reports this version. */
     static ObservedMember ofRelease(String version, ObservedMember it) {
         return new ObservedMember(it.phase(), it.id(), it.cluster(), it.activated(), it.ready(), it.applied(),
                 it.log(), it.electorate(), it.diskFull(), version, it.fault(), it.startLevelMax(),
-                it.slowness());
+                it.slowness(), it.agents());
     }
 
     /** A member whose log ends with the last applied entry. */
@@ -133,7 +137,7 @@ final class Scene {
             boolean ready, long applied) {
         return new ObservedMember(phase, id, cluster, activated, ready, applied,
                 new ObservedMember.Log(0, 0, 0, applied), ObservedMember.Electorate.NONE, false, "", "", 4,
-                Slowness.NONE);
+                Slowness.NONE, Agents.NONE);
     }
 
     static ObservedMember newcomer(UUID id, long applied) {
@@ -193,6 +197,17 @@ final class Scene {
     Scene wants(int voters, int observers) {
         wantedVoters = voters;
         wantedObservers = observers;
+        return this;
+    }
+
+    /** Each member has these agents. */
+    Scene agents(int connected, int max) {
+        agents = new Agents(connected, max);
+        return this;
+    }
+
+    Scene wantsAgents(int ofMember) {
+        wantedAgents = ofMember;
         return this;
     }
 
@@ -270,7 +285,8 @@ final class Scene {
         ObservedMember old = Objects.requireNonNull(members.get(slot));
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
-                        old.applied(), old.log(), old.electorate(), true, "", "", 4, Slowness.NONE));
+                        old.applied(), old.log(), old.electorate(), true, "", "", 4, Slowness.NONE,
+                        Agents.NONE));
     }
 
     /** The member is slow, but still ready. */
@@ -282,7 +298,7 @@ final class Scene {
         ObservedMember old = Objects.requireNonNull(members.get(slot));
         return says(slot, new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), true,
                 old.applied(), old.log(), old.electorate(), false, "", "", 4,
-                slowness));
+                slowness, Agents.NONE));
     }
 
     Scene log(Slot slot, ObservedMember.Log log, long applied) {
@@ -290,7 +306,7 @@ final class Scene {
         return says(slot,
                 new ObservedMember(old.phase(), old.id(), old.cluster(), old.activated(), old.ready(),
                         applied,
-                        log, old.electorate(), false, "", "", 4, Slowness.NONE));
+                        log, old.electorate(), false, "", "", 4, Slowness.NONE, Agents.NONE));
     }
 
     /** According to the latch, there has been no quorum for this time. */
@@ -306,7 +322,7 @@ final class Scene {
         knowing.replaceAll((slot, it) -> new ObservedMember(it.phase(), it.id(), it.cluster(), it.activated(),
                 it.ready(),
                 it.applied(), it.log(), new ObservedMember.Electorate(4, known), it.diskFull(), it.version(),
-                it.fault(), it.startLevelMax(), it.slowness()));
+                it.fault(), it.startLevelMax(), it.slowness(), agents));
         return new Observed(latch, latch == null ? null : PINNED, provisioned, voters, observers, pods,
                 claims, knowing,
                 quorum
@@ -323,7 +339,8 @@ final class Scene {
     Desired desired() {
         return new Desired(wantedVoters, wantedObservers, size, stateBytes, adopt, hash, hash, images, image,
                 paused,
-                replace, recoverFrom, firstRevision, OptionalLong.empty(), hibernate, replaceLostAfter);
+                replace, recoverFrom, firstRevision, OptionalLong.empty(), hibernate, replaceLostAfter,
+                wantedAgents);
     }
 
     Action action() {

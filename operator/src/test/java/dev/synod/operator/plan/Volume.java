@@ -1,5 +1,6 @@
 package dev.synod.operator.plan;
 
+import dev.synod.operator.plan.ObservedMember.Agents;
 import dev.synod.operator.plan.ObservedMember.Slowness;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,6 @@ final class Volume {
     ObservedMember unreadable() {
         return new ObservedMember(ObservedMember.Phase.FAULTY, id, cluster, activated, false, 0,
                 new ObservedMember.Log(0, 0, 0, 0), ObservedMember.Electorate.NONE, false, "0.2.0",
-                "the snapshot is damaged", 0, Slowness.NONE);
+                "the snapshot is damaged", 0, Slowness.NONE, Agents.NONE);
     }
 }

@@ -9,6 +9,7 @@ import dev.synod.operator.plan.Observed.JobState;
 import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.RecoveryJob;
 import dev.synod.operator.plan.Observed.Replicas;
+import dev.synod.operator.plan.ObservedMember.Agents;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import dev.synod.operator.plan.ObservedMember.Slowness;
 import dev.synod.operator.plan.RunningPod.Image;
@@ -120,7 +121,7 @@ final class World {
                         && volume.applied + MemberHealth.LAG_ENTRIES_MAX >= decided,
                 volume.applied, new ObservedMember.Log(1, 1, 1, volume.last),
                 new ObservedMember.Electorate(epoch, voters().stream().map(Configured::id).toList()),
-                volume.full, "", "", 4, Slowness.NONE);
+                volume.full, "", "", 4, Slowness.NONE, Agents.NONE);
     }
 
     private boolean isConfigured(@Nullable UUID id) {

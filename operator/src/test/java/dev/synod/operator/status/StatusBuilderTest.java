@@ -22,6 +22,7 @@ import dev.synod.operator.plan.Observed.Pod;
 import dev.synod.operator.plan.Observed.Replicas;
 import dev.synod.operator.plan.Observed.SidecarState;
 import dev.synod.operator.plan.ObservedMember;
+import dev.synod.operator.plan.ObservedMember.Agents;
 import dev.synod.operator.plan.ObservedMember.Phase;
 import dev.synod.operator.plan.ObservedMember.Slowness;
 import dev.synod.operator.plan.Reason;
@@ -65,7 +66,7 @@ final class StatusBuilderTest {
     private static ObservedMember member(UUID id, boolean full, Slowness slowness) {
         return new ObservedMember(Phase.RUNNING, id, CLUSTER, true, true, 50,
                 new ObservedMember.Log(1, 1, 1, 50),
-                ObservedMember.Electorate.NONE, full, "0.1.0", "", 4, slowness);
+                ObservedMember.Electorate.NONE, full, "0.1.0", "", 4, slowness, Agents.NONE);
     }
 
     Observed observed() {

@@ -163,8 +163,8 @@ public final class Node implements Running {
                             : "this member has no leader, is behind, or is stopping"));
             probes.showNamesTo(token -> mayAdminister(forApplications.access(), token));
             ports.probes(new ProbeServer(probes), runtime.probes());
-            ports.admin(new AdminService(host, links::connected, runtime.bulk(), loop, identity, security),
-                    served, security);
+            ports.admin(new AdminService(host, links::connected, links::agents, runtime.bulk(), loop,
+                    identity, security), served, security);
             ports.peers(links, api, served, security);
             ports.applications(api, served);
             ports.opened();

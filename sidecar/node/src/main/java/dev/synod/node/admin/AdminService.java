@@ -30,6 +30,7 @@ import dev.synod.admin.v1.StreamBackupRequest;
 import dev.synod.admin.v1.StreamBackupResponse;
 import dev.synod.admin.v1.TransferLeadershipRequest;
 import dev.synod.admin.v1.TransferLeadershipResponse;
+import dev.synod.member.AgentRoom;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.node.core.HostPort;
@@ -92,15 +93,15 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
      * @param loop the event loop
      * @param security security of its connections, with its own certificate
      */
-    public AdminService(MemberHost host, Predicate<UUID> connected, BulkThread bulk, Executor loop,
-            AdminIdentity identity, PeerSecurity security) {
+    public AdminService(MemberHost host, Predicate<UUID> connected, Supplier<AgentRoom.Load> agents,
+            BulkThread bulk, Executor loop, AdminIdentity identity, PeerSecurity security) {
         this.host = host;
         this.connected = connected;
         this.bulk = bulk;
         this.loop = loop;
         this.identity = identity;
         this.security = security;
-        this.statuses = new StatusMessages(identity, security, connected);
+        this.statuses = new StatusMessages(identity, security, connected, agents);
         host.loop().afterStep(backupMemory::check);
     }
 

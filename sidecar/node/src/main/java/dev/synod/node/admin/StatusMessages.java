@@ -6,6 +6,7 @@ import dev.synod.admin.v1.ConfiguredMember;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.admin.v1.Role;
+import dev.synod.member.AgentRoom;
 import dev.synod.node.loop.NodeStatus;
 import dev.synod.node.tls.PeerSecurity;
 import dev.synod.paxos.MemberRef;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the status of a member to messages of the API. */
@@ -21,8 +23,11 @@ final class StatusMessages {
     private final AdminIdentity identity;
     private final PeerSecurity security;
     private final Predicate<UUID> connected;
+    private final Supplier<AgentRoom.Load> agents;
 
-    StatusMessages(AdminIdentity identity, PeerSecurity security, Predicate<UUID> connected) {
+    StatusMessages(AdminIdentity identity, PeerSecurity security, Predicate<UUID> connected,
+            Supplier<AgentRoom.Load> agents) {
+        this.agents = agents;
         this.connected = connected;
         this.identity = identity;
         this.security = security;
@@ -30,6 +35,7 @@ final class StatusMessages {
 
     MemberStatus of(NodeStatus status) {
         Duration uptime = identity.uptime();
+        AgentRoom.Load load = agents.get();
         MemberStatus.Builder message = MemberStatus.newBuilder()
                 .setPhase(phase(status.phase()))
                 .setForm("member")
@@ -64,6 +70,8 @@ final class StatusMessages {
                 .setDiskFull(status.diskFull())
                 .setSnapshotFailure(Objects.requireNonNullElse(status.snapshotFailure(), ""))
                 .setSlowness(status.slowness().message())
+                .setAgents(load.agents())
+                .setAgentsMax(load.limit())
                 .setDiskHangs(status.slowness().diskHangs())
                 .setDiskSlow(status.slowness().diskSlow())
                 .setReady(status.ready())

@@ -146,8 +146,13 @@ public final class PeerLinks implements FrameSender {
         peers.values().forEach(peer -> peer.consensus().reportAgents());
     }
 
+    /** The agents of this member, and their limit. */
+    public AgentRoom.Load agents() {
+        return roster.room().load(roster.agents(), System.nanoTime());
+    }
+
     AgentLoad agentLoad() {
-        AgentRoom.Load load = roster.room().load(roster.agents(), System.nanoTime());
+        AgentRoom.Load load = agents();
         return AgentLoad.newBuilder().setAgents(load.agents()).setLimit(load.limit())
                 .setWasFull(load.wasFull()).build();
     }
