@@ -91,6 +91,15 @@ final class Calls {
         }
     }
 
+    /** The member has fallen silent. Its watches end at once, because clients take silence as "no change". */
+    void silent(long link) {
+        for (Call call : List.copyOf(open.values())) {
+            if (call.request != 0 && call.link == link && call.watch != null) {
+                call.lost();
+            }
+        }
+    }
+
     /** Whether the member has only resumable calls among those that were sent before this time. */
     boolean canMove(long sentBeforeNanos) {
         for (Call call : open.values()) {

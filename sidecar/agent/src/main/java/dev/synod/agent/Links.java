@@ -219,6 +219,9 @@ final class Links {
         nextRound.set(
                 restEndsNanos + (link.hasFailed() ? 0 : times.crowdNanos(link.roster().agents()) / 4));
         agent.linkChanged();
+        if (link.obstacle() == Obstacle.NO_ANSWER) {
+            agent.calls().silent(link.number);
+        }
     }
 
     /** A call waits, or the member will not return. So the agent rests no longer than in a small cluster. */

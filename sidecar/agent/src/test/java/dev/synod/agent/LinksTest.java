@@ -297,6 +297,22 @@ final class LinksTest {
         assertThat(agent.core.callsMax()).isEqualTo(AgentCore.CALLS_MAX);
     }
 
+    @Test
+    void aWatchEndsWhenItsMemberFallsSilentEvenIfNoOtherOneAnswers() {
+        start("a");
+        agent.happens(new AgentEvent.Called(1, Repetition.READS, 0, Long.MAX_VALUE, true,
+                new AgentEvent.Watched(ScriptedNetwork.ERROR, null)));
+        agent.happens(new AgentEvent.Answered(agent.last(AgentEffect.Forward.class).request(),
+                ScriptedNetwork.ERROR, false));
+        network.members.forEach(member -> member.answersProbes = false);
+
+        agent.pass(2 * SECOND);
+        assertThat(agent.all(AgentEffect.FailCall.class)).isEmpty();
+        agent.pass(3 * SECOND);
+
+        assertThat(agent.last(AgentEffect.FailCall.class).problem()).isEqualTo(Problem.MEMBER_LOST);
+    }
+
     // Old streams.
 
     private void call() {
