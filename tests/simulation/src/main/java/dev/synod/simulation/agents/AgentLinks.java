@@ -143,6 +143,11 @@ final class AgentLinks {
         ifOpen(requests.get(request), link -> link.socket.send(frame));
     }
 
+    void beat(long request, long sequence) {
+        ifOpen(requests.get(request), link -> link.socket
+                .send(new Frame.Beat(request, sequence, link.received.getOrDefault(request, 0L), null)));
+    }
+
     void sendLast(long request, Frame frame) {
         send(request, frame);
         requests.remove(request);
@@ -157,6 +162,8 @@ final class AgentLinks {
         final long number;
         final Socket socket;
         final boolean isNear;
+        /** The number of messages of each stream of a session. */
+        final TreeMap<Long, Long> received = new TreeMap<>();
         boolean isBlocked;
         boolean failsAtOnce;
 
@@ -186,7 +193,15 @@ final class AgentLinks {
                 case Frame.Refused f -> events.accept(new LinkEvent.Refused(number, BROKEN));
                 case Frame.Ping f -> events.accept(new LinkEvent.ProbeAnswered(number, f.probe()));
                 case Frame.Echo f -> events.accept(new LinkEvent.Echoed(number, f.echo(), f.isEven()));
-                case Frame.Message f -> events.accept(new AgentEvent.Heard(f.id(), 0, f.message()));
+                case Frame.Message f -> {
+                    received.merge(f.id(), 1L, Long::sum);
+                    events.accept(new AgentEvent.Heard(f.id(), 0, f.message()));
+                }
+                case Frame.Beat f -> {
+                    if (f.received() == received.getOrDefault(f.id(), 0L)) {
+                        events.accept(new AgentEvent.Heard(f.id(), 0, Objects.requireNonNull(f.answer())));
+                    }
+                }
                 case Frame.Generation f -> {
                     requests.remove(f.id());
                     events.accept(new AgentEvent.GenerationRead(f.id(), f.generation()));

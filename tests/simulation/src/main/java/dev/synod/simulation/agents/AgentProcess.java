@@ -103,8 +103,7 @@ final class AgentProcess implements Sidecar {
                         ? new Frame.WatchKey(e.request(), f.key(), e.startRevision(), f.hasRareBookmarks())
                         : ((Frame.Forwarded) e.watch()).withId(e.request()));
             }
-            case AgentEffect.SendHeartbeat e ->
-                    links.send(e.request(), new Frame.Heartbeat(e.request(), e.sequence()));
+            case AgentEffect.SendHeartbeat e -> links.beat(e.request(), e.sequence());
             case AgentEffect.EndSession e -> {
                 pods.count(ENDS_SESSION);
                 links.sendLast(e.request(), new Frame.Goodbye(e.request()));

@@ -12,6 +12,7 @@ import dev.synod.state.Command;
 import dev.synod.state.Reply;
 import dev.synod.state.StateEvent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The native API as values, between any client and its sidecar. The client chooses the ids. */
 sealed interface Frame {
@@ -36,6 +37,14 @@ sealed interface Frame {
     record Attach(long id, long session, Bytes secret, long graceNanos) implements Frame {}
 
     record Heartbeat(long id, long sequence) implements Frame {}
+
+    /**
+     * A heartbeat of an agent beside its stream, so that it and its answer may pass other frames.
+     *
+     * @param received the number of messages of the stream that the agent had received
+     * @param answer null on the way to the member
+     */
+    record Beat(long id, long sequence, long received, @Nullable SessionMessage answer) implements Frame {}
 
     /** The client completes the stream of a session. */
     record Goodbye(long id) implements Frame {}

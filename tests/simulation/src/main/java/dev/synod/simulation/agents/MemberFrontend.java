@@ -223,7 +223,9 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
                 case Frame.Ping f -> socket.send(f);
                 case Frame.Echo f -> socket.send(new Frame.Echo(f.echo(), port.isEven()));
                 case Frame.Attach f -> new Stream(this, f).attach();
-                case Frame.Heartbeat f -> ofStream(f.id(), stream -> stream.heartbeat(f.sequence()));
+                case Frame.Heartbeat f ->
+                        ofStream(f.id(), stream -> stream.say(stream.heartbeat(f.sequence())));
+                case Frame.Beat f -> ofStream(f.id(), stream -> stream.beat(f));
                 case Frame.Goodbye f -> ofStream(f.id(), stream -> stream.ended(true));
                 case Frame.ReadGeneration f -> ask(
                         id -> new MemberEvent.Read(id, Consistency.linearizable(), timeoutNanos()),
@@ -383,6 +385,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         long generation;
         long ttlNanos;
         long heardNanos;
+        long sent;
         boolean hasHeartbeat;
         boolean over;
 
@@ -424,10 +427,19 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
             }
         }
 
-        void heartbeat(long sequence) {
+        SessionMessage heartbeat(long sequence) {
             heardNanos = machine.nowNanos();
             hasHeartbeat = true;
-            say(new SessionMessage.HeartbeatReply(sequence, status(), guaranteedNanos()));
+            return new SessionMessage.HeartbeatReply(sequence, status(), guaranteedNanos());
+        }
+
+        void beat(Frame.Beat beat) {
+            SessionMessage reply = heartbeat(beat.sequence());
+            if (beat.received() == sent) {
+                client.socket.send(new Frame.Beat(beat.id(), beat.sequence(), sent, reply));
+            } else {
+                say(reply);
+            }
         }
 
         void changed(SessionStatus status) {
@@ -485,6 +497,7 @@ final class MemberFrontend implements Frontend, Sidecar, Host {
         }
 
         void say(SessionMessage message) {
+            sent++;
             client.socket.send(new Frame.Message(request.id(), message));
         }
     }

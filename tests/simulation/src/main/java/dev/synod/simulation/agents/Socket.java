@@ -107,9 +107,23 @@ final class Socket {
             long delayNanos = frame instanceof Frame.Echo
                     ? distanceNanos
                     : outside.random().below(outside.facts().knobs().get(Knob.DELAY) + MILLISECOND_NANOS);
-            inbound.add(new Arrival(outside.facts().nowNanos() + delayNanos, frame));
+            var arrival = new Arrival(outside.facts().nowNanos() + delayNanos, frame);
+            if (passesLast(frame)) {
+                Arrival last = inbound.removeLast();
+                inbound.add(arrival);
+                arrival = last;
+            }
+            inbound.add(arrival);
             schedule();
         }
+    }
+
+    /** A beat and a message of a stream may change places. */
+    private boolean passesLast(Frame frame) {
+        Frame last = inbound.isEmpty() ? null : inbound.getLast().frame();
+        return (frame instanceof Frame.Beat && last instanceof Frame.Message
+                || frame instanceof Frame.Message && last instanceof Frame.Beat)
+                && outside.random().chance(0.5);
     }
 
     private long nextNanos() {
