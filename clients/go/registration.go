@@ -37,11 +37,12 @@ type Registration struct {
 	version int64 // of data
 	// requests has one for each session that may have the key. The end of such a session would delete the key, so it
 	// stays open until the next one has answered.
-	requests []*registrationRequest
-	answered int64  // the latest version that has an answer
-	refusal  *Error // that answer
-	obstacle *Error // why the latest attempt has failed
-	changed  chan struct{}
+	requests  []*registrationRequest
+	wasStored bool   // in any session
+	answered  int64  // the latest version that has an answer
+	refusal   *Error // that answer
+	obstacle  *Error // why the latest attempt has failed
+	changed   chan struct{}
 }
 
 // registrationRequest is the hold of a registration in one session.
@@ -148,7 +149,7 @@ func (r *Registration) ask(ctx context.Context, token string) (request *registra
 	} else if err := cmp.Or(context.Cause(r.life), context.Cause(s.life)); err != nil {
 		return nil, err
 	}
-	target := &pb.HoldRequest_Registration{Key: r.key, WhileReady: r.whileReady, Version: r.version, Continues: r.answered > 0}
+	target := &pb.HoldRequest_Registration{Key: r.key, WhileReady: r.whileReady, Version: r.version, Continues: r.wasStored}
 	for _, previous := range r.requests {
 		target.PreviousSessions = append(target.PreviousSessions, previous.sessionIDs...)
 	}
@@ -199,6 +200,7 @@ func (q *registrationRequest) reported(state *pb.HoldResponse_Registered) {
 		if q.isStored, q.obstacle = state.Stored, nil; state.Error != nil {
 			q.obstacle = endOf(state.Error)
 		}
+		q.wasStored = q.wasStored || state.Stored
 		q.lacksKey = state.Version > 0 && !state.Stored
 		if state.Version > q.answered {
 			q.answered, q.refusal = state.Version, q.obstacle

@@ -649,7 +649,7 @@ type HoldRequest_Registration struct {
 	WhileReady bool `protobuf:"varint,2,opt,name=while_ready,json=whileReady,proto3" json:"while_ready,omitempty"`
 	// The version of the value, above 0. See Set.
 	Version int64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
-	// A value of this registration was answered in a previous session. Without this, it takes the key from any owner.
+	// This registration has stored the key in a previous session. Without this, it takes the key from any owner.
 	Continues bool `protobuf:"varint,4,opt,name=continues,proto3" json:"continues,omitempty"`
 	// The numbers and the keys of the lost sessions that may still have the key for this registration, at most 32.
 	// Leave a session out if its last registered had a version, and was not stored.
@@ -966,8 +966,9 @@ type HoldRequest_Hold_Key struct {
 }
 
 type HoldRequest_Hold_Registration struct {
-	// A registration. It gets registered instead of granted, whatever wait says. A drop deletes its key. A refusal
-	// ends it only before a value was answered. Send it only if opened has announced registrations.
+	// A registration. The sidecar sends the message registered for it, and never granted. It ignores wait. A drop
+	// deletes its key. A refusal ends it only before the sidecar has confirmed its first value. Send it only if
+	// opened has announced registrations.
 	Registration *HoldRequest_Registration `protobuf:"bytes,15,opt,name=registration,proto3,oneof"`
 }
 
@@ -1750,8 +1751,8 @@ type HoldResponse_Registered struct {
 	Id int64 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Whether the key is bound to this session. The client may rely on that while the guarantee lasts.
 	Stored bool `protobuf:"varint,2,opt,name=stored,proto3" json:"stored,omitempty"`
-	// The latest value that is answered; 0 for none. It was refused if error is set. Otherwise it was stored, or is
-	// kept for later, because another session has the key or the pod is not ready.
+	// The version of the latest handled value; 0 for none. It was refused if error is set. Otherwise it was stored,
+	// or is kept for later, because another session has the key or the pod is not ready.
 	Version int64 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"`
 	// Why the latest attempt has failed. The sidecar keeps trying.
 	Error         *HoldResponse_Ended `protobuf:"bytes,4,opt,name=error,proto3" json:"error,omitempty"`

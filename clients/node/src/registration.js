@@ -16,6 +16,7 @@ export class KeptKey extends Claim {
   /** Whether `register` has returned it. No error ends it after that. */
   isConfirmed = false;
   isStored = false;
+  #wasStored = false;
   /**
    * Why the latest attempt has failed.
    * @type {SynodError | undefined}
@@ -50,7 +51,7 @@ export class KeptKey extends Claim {
     this.#lacksKey = false;
     const { name: key, value, version, whileReady } = this;
     const previousSessions = this.#previous.flatMap((session) => [session.number, session.key()]);
-    return { registration: { key, whileReady, version, continues: this.answered > 0, previousSessions }, value };
+    return { registration: { key, whileReady, version, continues: this.#wasStored, previousSessions }, value };
   }
 
   /**
@@ -60,6 +61,7 @@ export class KeptKey extends Claim {
    */
   report(isStored, version, error) {
     this.isStored = isStored;
+    this.#wasStored ||= isStored;
     this.obstacle = error;
     if (!version) return;
     this.answered = version;

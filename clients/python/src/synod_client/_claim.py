@@ -221,6 +221,7 @@ class KeptKey(Claim):
         self.answer: tuple[int, SynodError | None] = 0, None  # the latest version with an answer, and its refusal
         self.asked_under: Guarantee | None = None  # that of the session in which it was last asked for
         self.stored_under: Guarantee | None = None  # the same, while that session has the key
+        self._was_stored = False  # in any session
         self._lacks_key = False  # that session has answered, and not stored the key
         # The number and the key of each lost session that may have the key, and so must not be closed.
         self.lost_sessions: list[tuple[int, int]] = []
@@ -241,7 +242,7 @@ class KeptKey(Claim):
         target = {"key": self.name, "whileReady": self.while_ready, "version": self.sent_version}
         previous = [str(each) for ids in self.lost_sessions for each in ids]
         return {
-            "registration": target | {"continues": self.answer[0] > 0, "previousSessions": previous},
+            "registration": target | {"continues": self._was_stored, "previousSessions": previous},
             "value": value,
         }
 
@@ -262,6 +263,7 @@ class KeptKey(Claim):
 
     def report_state(self, is_stored: bool, version: int, error: SynodError | None) -> None:
         self.stored_under, self.refusal = self.asked_under if is_stored else None, error
+        self._was_stored |= is_stored
         if version:
             self.lost_sessions, self._lacks_key = [], not is_stored
         if version > self.answer[0]:

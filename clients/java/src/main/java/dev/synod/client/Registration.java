@@ -44,6 +44,7 @@ public final class Registration implements AutoCloseable {
     private Value value = Value.EMPTY;
     private long version;
     private boolean isAnswered;
+    private boolean wasStored;
     /** Whether the session of the current hold has answered, and not stored the key. */
     private boolean lacksKey;
     /** Why the latest attempt has failed. */
@@ -186,7 +187,7 @@ public final class Registration implements AutoCloseable {
         }
         var request = HoldRequest.Hold.newBuilder().setValue(value.proto());
         var target = request.getRegistrationBuilder().setKey(key).setWhileReady(isWhileReady)
-                .setVersion(version).setContinues(isAnswered);
+                .setVersion(version).setContinues(wasStored);
         for (StreamHold lost : previous) {
             HoldResponse.Opened session = Objects.requireNonNull(lost.session);
             target.addPreviousSessions(session.getSessionNumber())
@@ -210,6 +211,7 @@ public final class Registration implements AutoCloseable {
 
     private void reported(HoldStream stream, HoldResponse.Registered state) {
         storedIn = state.getStored() ? stream : null;
+        wasStored |= state.getStored();
         failure = state.hasError() ? Failures.of(state.getError()) : null;
         if (state.getVersion() > 0) {
             isAnswered = true;

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each write and deletion names the revision that the key must have. So a late call of this claim, or
  *   of a previous session of its client, cannot undo the write of another process.
  *   <li>A new registration takes the key from anybody, once. After that it writes only a key that is its own,
- *   missing, or bound to no session. So the process that registers last keeps the key.
+ *   missing, or bound to no session. So the process that registers last keeps the key. When another owner
+ *   loses the key, that owner gets half a second to write it again.
  *   <li>A watch causes each read, also while another process has the key. Without a watch, it reads every
  *   second.
  *   <li>While the key is not wanted, as in a pod that is not ready, it deletes its key, and only records new
@@ -34,6 +35,8 @@ public final class RegistrationClaim<V> {
     /** An owner that changes its value without a pause would win against each conditional write. */
     private static final int CONDITIONAL_TAKES_MAX = 3;
     private static final long PAUSE_NANOS = 1_000_000_000;
+    /** If somebody has deleted or overwritten the key of a live owner, that owner needs a read and a write. */
+    private static final long OWNER_FIRST_NANOS = 500_000_000;
     private static final Found MISSING = new Found(0, 0, 0);
 
     /** Makes the calls for the key, and receives the events. Each call is sent once. */
@@ -140,7 +143,7 @@ public final class RegistrationClaim<V> {
      * Stores nothing before {@link #begin}.
      *
      * @param version the number of the value, above 0
-     * @param continues whether the registration has had an answer in a previous session
+     * @param continues whether the registration has stored the key in a previous session
      */
     public RegistrationClaim(ClaimSession session, KeyWatches watches, Owner<V> owner, V value, long version,
             boolean continues, Set<Long> previousSessions) {
@@ -345,6 +348,9 @@ public final class RegistrationClaim<V> {
     }
 
     private void knows(Found key) {
+        if (known != null && !mayWrite(known) && key.session == 0) {
+            later(OWNER_FIRST_NANOS, () -> {});
+        }
         known = key;
         isRevoked &= isStored();
         backoff.reset();

@@ -42,8 +42,25 @@ class RegistrationClaimTest implements RegistrationClaim.Owner<String> {
         assertThat(seen).isEmpty();
         watch().changed("n/k", 9);
         found.accept(new Found(0, 0, 9));
+        session.pass(1);
 
         assertThat(seen).containsExactly("read", "MISSING 2", "write b at 0");
+    }
+
+    @Test
+    void aStandbyLetsTheOwnerRestoreAKeyThatSomebodyHasDeleted() {
+        register();
+        watch().changed("n/k", 8);
+        found.accept(new Found(8, OTHER, 8));
+        seen.clear();
+
+        watch().changed("n/k", 9);
+        found.accept(new Found(0, 0, 9));
+        assertThat(seen).containsExactly("read", "MISSING 1");
+        session.pass(1);
+        found.accept(new Found(10, OTHER, 10));
+
+        assertThat(seen).endsWith("write a at 0", "STANDING_BY 1");
     }
 
     @Test

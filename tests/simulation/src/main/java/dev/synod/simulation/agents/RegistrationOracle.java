@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code registered-last}: a registration replaces the key of another one only with its first write in
- *   a session, and only if it has had no answer in a previous session. Two registrations of one lost
+ *   a session, and only if it has not stored the key in a previous session. Two registrations of one lost
  *   session count as one process.
  *   <li>{@code registered-value}: a registration never replaces its value with an earlier one.
  *   <li>{@code key-exists}: only its drop, its pod, the end of its session or force removes its key.

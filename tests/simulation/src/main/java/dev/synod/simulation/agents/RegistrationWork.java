@@ -48,6 +48,7 @@ final class RegistrationWork implements HoldWork, RegistrationClaim.Owner<String
     private long version;
     private int stepsLeft;
     private boolean isReady = true;
+    private boolean wasStored;
     private boolean isDropped;
     private boolean isOver;
 
@@ -60,7 +61,7 @@ final class RegistrationWork implements HoldWork, RegistrationClaim.Owner<String
         this.key = previous == null ? pods.any(RegistrationOracle.KEYS) : previous.key;
         this.name = previous == null ? client + "/" + ownName : previous.name;
         this.version = previous == null ? 1 : previous.version;
-        this.continues = previous != null && (previous.continues || previous.status.version() > 0);
+        this.continues = previous != null && (previous.continues || previous.wasStored);
         this.followsPod = previous == null ? pods.random().chance(0.3) : previous.followsPod;
         this.stepsLeft = pods.random().below(20);
         if (previous != null) {
@@ -211,6 +212,7 @@ final class RegistrationWork implements HoldWork, RegistrationClaim.Owner<String
     public void changed(RegistrationClaim.Status next) {
         if (next.state() != status.state() && next.state() == State.STORED) {
             pods.count(STORED);
+            wasStored = true;
         } else if (next.state() != status.state() && next.state() == State.STANDING_BY) {
             pods.count(STANDS_BY);
         }
