@@ -204,6 +204,18 @@ func (k *Cache) WaitFor(ctx context.Context, revision int64) error {
 	}
 }
 
+// CatchUp returns when the cache has all writes that ended before this call, such as a deletion. It needs a quorum.
+func (k *Cache) CatchUp(ctx context.Context) error {
+	if err := k.closedError(); err != nil {
+		return err
+	}
+	answer, err := k.client.check(ctx, []Compare{unchangedSince(k.prefix, 0)}, nil) // only its revision matters
+	if err != nil {
+		return err
+	}
+	return k.WaitFor(ctx, answer.Revision)
+}
+
 // skipAhead saves the wait for a bookmark if no key has changed. After an error, the watch still reports the revision.
 func (k *Cache) skipAhead(ctx context.Context, reached, wanted int64) {
 	answer, _ := k.client.check(ctx, []Compare{unchangedSince(k.prefix, reached)}, atLeast(wanted))

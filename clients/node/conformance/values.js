@@ -94,7 +94,7 @@ const calls = {
     return "";
   },
   async reach(_, id, revision, key) {
-    await grants.get(id).waitFor(BigInt(revision));
+    await (revision === "latest" ? grants.get(id).catchUp() : grants.get(id).waitFor(BigInt(revision)));
     return grants.get(id).get(key)?.data ?? "none";
   },
   transfer,

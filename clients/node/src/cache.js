@@ -126,6 +126,14 @@ export class Cache {
     }
   }
 
+  /** Resolves when the cache has all writes that ended before this call, such as a deletion. It needs a quorum. */
+  async catchUp() {
+    readOptions("cache.catchUp", undefined, arguments[0]);
+    this.#checkOpen();
+    const compares = [{ key: this.#prefix, prefixUnchangedSince: "0" }]; // only the revision of the answer matters
+    await this.waitFor(BigInt((await this.#client.call("ValueService/CheckValues", { compares })).revision));
+  }
+
   async close() {
     this.#closing.abort();
   }

@@ -210,8 +210,12 @@ async def value(client: Client, with_asyncio: bool, verb: str, *words: str) -> s
                 await value(client, with_asyncio, *repeated)
             return ""
         case "reach", (id, revision, key):
-            cache, wanted = grants[id], int(revision)
-            await (cache.wait_for_async(wanted) if with_asyncio else asyncio.to_thread(cache.wait_for, wanted))
+            cache = grants[id]
+            if revision == "latest":
+                await (cache.catch_up_async() if with_asyncio else asyncio.to_thread(cache.catch_up))
+            else:
+                wanted = int(revision)
+                await (cache.wait_for_async(wanted) if with_asyncio else asyncio.to_thread(cache.wait_for, wanted))
             return found.data.decode() if (found := cache.get(key)) else "none"
         case "transfer", (held, source, target, amount):
             return await call("transact", move(source, target, int(amount)), **fence(held))

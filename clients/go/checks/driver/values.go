@@ -301,7 +301,11 @@ func value(ctx context.Context, c *synod.Client, verb string, words []string) (s
 		return "", nil
 	case "reach":
 		cache := granted[*synod.Cache](key)
-		if err := cache.WaitFor(ctx, int64(number(words[1]))); err != nil {
+		wait := cache.CatchUp
+		if words[1] != "latest" {
+			wait = func(ctx context.Context) error { return cache.WaitFor(ctx, int64(number(words[1]))) }
+		}
+		if err := wait(ctx); err != nil {
 			return "", err
 		}
 		found, err := cache.Get(words[2])

@@ -86,6 +86,14 @@ class Cache(ProcessBound):
         """Like `wait_for()`."""
         await self._wait_for(Caller(self._calls, blocking=False), revision)
 
+    def catch_up(self) -> None:
+        """Returns when the cache has all writes that ended before this call, such as a deletion. It needs a quorum."""
+        run_blocking(self._catch_up(Caller(self._calls, blocking=True)))
+
+    async def catch_up_async(self) -> None:
+        """Like `catch_up()`."""
+        await self._catch_up(Caller(self._calls, blocking=False))
+
     def close(self) -> None:
         """Stops following the cluster. It does not wait for a call of `on_change` that has begun."""
         self._closed = True
@@ -122,6 +130,12 @@ class Cache(ProcessBound):
             await caller.wait(self._changes, lambda: self._until(deadline) if self._revision == reached else 0)
         if over:
             raise over
+
+    async def _catch_up(self, caller: Caller) -> None:
+        if over := self._why_over():
+            raise over
+        request = {"compares": [{"key": self._prefix, "prefixUnchangedSince": 0}]}  # only its revision matters
+        await self._wait_for(caller, int((await caller.call("ValueService/CheckValues", request))["revision"]))
 
     async def _skip_ahead(self, caller: Caller, reached: int, wanted: int, began: float) -> None:
         """Saves the wait for a bookmark if no key has changed."""

@@ -142,7 +142,11 @@ final class ValueCommands {
             case "script" -> done(script(List.of(words).subList(4, words.length)));
             case "repeat" -> repeat(Integer.parseInt(key));
             case "reach" -> {
-                CACHES.get(key).waitFor(Long.parseLong(words[5]));
+                if (words[5].equals("latest")) {
+                    CACHES.get(key).catchUp();
+                } else {
+                    CACHES.get(key).waitFor(Long.parseLong(words[5]));
+                }
                 done(CACHES.get(key).get(words[6]).map(found -> found.value().text()).orElse("none"));
             }
             case "transfer" -> done(transfer(fenced(words[4]), words[5], words[6], Long.parseLong(words[7])));

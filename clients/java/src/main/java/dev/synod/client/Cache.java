@@ -150,6 +150,19 @@ public final class Cache implements AutoCloseable {
         waitFor(token.value());
     }
 
+    /**
+     * Returns when the cache has all writes that ended before this call, such as a deletion.
+     *
+     * @throws CoordinationException with the status UNAVAILABLE without a quorum
+     */
+    public void catchUp() {
+        checkOpen();
+        var request = CheckValuesRequest.newBuilder().setNamespace(client.namespace())
+                .addCompares(Condition.unchangedSince(prefix, 0).proto()).build(); // only for the revision
+        waitFor(Client.awaitBriefly(Attempts.read(client, ValueServiceGrpc.getCheckValuesMethod(), request),
+                false).getRevision());
+    }
+
     /** Saves the wait for a bookmark if no key has changed. After an error, the watch still reports it. */
     private CompletableFuture<?> skipAhead(long reached, long wanted, long timeoutNanos) {
         CheckValuesRequest request = CheckValuesRequest.newBuilder().setNamespace(client.namespace())

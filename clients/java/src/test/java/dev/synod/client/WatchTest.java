@@ -16,6 +16,7 @@ import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -317,6 +318,38 @@ class WatchTest {
             assertThat(sent.getCompares(0).getPrefixUnchangedSince()).isEqualTo(40);
             assertThat(sent.getRead().getAtLeastRevision()).isEqualTo(45);
         });
+    }
+
+    @Test
+    void aWaitForARevisionOutlastsTheTimeInWhichACacheKeepsARegistry() throws Exception {
+        var server = put("a/1", 1).toBuilder();
+        server.getPutBuilder().setBoundSessionId(7);
+        sidecar.list.nextAnswer(
+                ListValuesResponse.newBuilder().setRevision(1).addValues(server.getPut()).build());
+        var stopped = SkippingTime.stopped();
+        try (Coordination impatient =
+                sidecar.client().withoutSession().time(stopped).callTimeout(Duration.ofSeconds(1))
+                        .connect()) {
+            Cache cache = impatient.values().cache("a/");
+            StreamObserver<WatchValuesResponse> watch = stream();
+            watch.onNext(begun(1));
+            await().until(cache::isCurrent);
+            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(4));
+            watch.onNext(changes(2, deletion("a/1", 2)));
+            await().until(() -> !cache.isCurrent());
+            sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
+
+            var waiting = CompletableFuture.runAsync(() -> cache.waitFor(2));
+            await().until(() -> sidecar.compare.requests().size() == 1);
+            sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
+            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(2));
+            await().until(() -> sidecar.compare.requests().size() > 1 || waiting.isDone());
+            server.getPutBuilder().setModRevision(3);
+            watch.onNext(changes(3, server.build()));
+
+            waiting.get();
+            assertThat(cache.get("a/1")).isPresent();
+        }
     }
 
     @Test
