@@ -6,10 +6,9 @@ import dev.synod.agent.Roster;
 import dev.synod.agent.Target;
 import dev.synod.node.core.HostPort;
 import dev.synod.node.socket.NeededFlushes;
-import dev.synod.node.socket.Sockets;
-import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerProof;
 import dev.synod.node.transport.Beats;
+import dev.synod.node.transport.Dialer;
 import dev.synod.transport.v1.Beat;
 import dev.synod.transport.v1.RosterServiceGrpc;
 import dev.synod.transport.v1.WatchRosterRequest;
@@ -26,7 +25,6 @@ import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -100,15 +98,11 @@ public final class Link {
     /** @param ready receives each connection when it speaks HTTP/2, before its first call */
     private ManagedChannel connect(Consumer<Channel> ready) {
         var latest = new AtomicReference<@Nullable Channel>();
-        NettyChannelBuilder builder = NettyChannelBuilder
-                .forAddress(Objects.requireNonNull(HostPort.literal(target.address())))
-                .overrideAuthority(target.name())
-                .eventLoopGroup(eventLoop)
-                .channelFactory(() -> {
-                    Channel socket = socket();
-                    latest.set(socket);
-                    return socket;
-                }, InetSocketAddress.class)
+        InetSocketAddress member = Objects.requireNonNull(HostPort.literal(target.address()));
+        NettyChannelBuilder builder = Dialer.builder(member, eventLoop, socket -> {
+            observe(socket);
+            latest.set(socket);
+        }).overrideAuthority(target.name())
                 .addTransportFilter(new ClientTransportFilter() {
                     @Override
                     public Attributes transportReady(Attributes attributes) {
@@ -117,24 +111,17 @@ public final class Link {
                     }
                 })
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .executor(eventLoop)
-                .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
-                .disableRetry();
-        // Otherwise gRPC searches all jars for OpenCensus, for each link.
-        InternalNettyChannelBuilder.setStatsEnabled(builder, false);
-        InternalNettyChannelBuilder.setTracingEnabled(builder, false);
+                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS);
         SslContext security = tls.get();
         return security == null
                 ? builder.usePlaintext().intercept(OwnerProof.ifKnown()).build()
                 : builder.sslContext(security).build();
     }
 
-    private Channel socket() {
-        Channel socket = Sockets.of(eventLoop).newClient();
+    private void observe(Channel socket) {
         socket.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void channelActive(ChannelHandlerContext context) {
@@ -149,7 +136,6 @@ public final class Link {
                 context.fireChannelRead(bytes);
             }
         });
-        return socket;
     }
 
     private static Roster roster(WatchRosterResponse roster) {

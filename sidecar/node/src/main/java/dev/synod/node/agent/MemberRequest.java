@@ -35,9 +35,9 @@ sealed class MemberRequest<R> extends ClientCall.Listener<R> permits MemberStrea
     @SuppressWarnings("ArrayRecordComponent") // messages are never compared
     record Message(byte[] bytes, MemberRequest<byte[]> source) implements Opaque {}
 
+    final Link link;
     private final CoreDriver driver;
     private final long number;
-    private final Link link;
     private final BiConsumer<MemberRequest<R>, R> answers;
     private final ClientCall<byte[], R> call;
     private final boolean unary;

@@ -20,7 +20,6 @@ final class MemberStream extends MemberRequest<AttachSessionResponse> {
     /** The member limits it to the TTL. */
     private static final Duration GRACE_MAX = Durations.fromHours(1);
 
-    private final Link link;
     private final Consumer<Beat> answers = this::answered;
     private AttachSessionResponse.Attached attached = AttachSessionResponse.Attached.getDefaultInstance();
     private long received;
@@ -36,7 +35,6 @@ final class MemberStream extends MemberRequest<AttachSessionResponse> {
                                 new AgentEvent.Heard(attach.request(), response.getRevision(), message));
                     }
                 });
-        this.link = link;
         AttachSessionRequest.Builder first = AttachSessionRequest.newBuilder();
         first.getAttachBuilder().setSessionId(attach.session())
                 .setSecret(ByteString.copyFrom(attach.secret().array())).setOnDisconnectGrace(GRACE_MAX);

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries {@link Beat}s between an agent and its member, as {@link PlainFrames}. They are most of what a
- * fleet sends, and cost a member several times as much as messages of gRPC.
+ * fleet sends, and messages of gRPC would cost a member more.
  *
  * <p>Everything on the event loop.
  */

@@ -7,6 +7,7 @@ import dev.synod.node.socket.Sockets;
 import dev.synod.node.socket.SpareBuffers;
 import dev.synod.node.tls.OwnerProof;
 import io.grpc.ManagedChannel;
+import io.grpc.netty.InternalNettyChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -23,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,25 +104,17 @@ public final class Dialer implements AutoCloseable {
 
     /** Creates a channel for one connection. The caller must shut it down when its stream ends. */
     Dialed channel(HostPort address, InetSocketAddress resolved) {
-        AtomicReference<@Nullable Channel> connection = new AtomicReference<>();
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(resolved)
-                .overrideAuthority(address.toString())
-                .eventLoopGroup(eventLoops)
-                .channelFactory(() -> {
-                    Channel opened = Sockets.of(eventLoops).newClient();
-                    opened.pipeline().addLast(new NoUserTimeout());
-                    Shortcut.prepare(opened);
-                    connection.set(opened);
-                    return opened;
-                }, InetSocketAddress.class)
+        var connection = new AtomicReference<@Nullable Channel>();
+        NettyChannelBuilder builder = builder(resolved, eventLoops, opened -> {
+            opened.pipeline().addLast(new NoUserTimeout());
+            Shortcut.prepare(opened);
+            connection.set(opened);
+        }).overrideAuthority(address.toString())
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
                 .directExecutor()
-                .offloadExecutor(Runnable::run)
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS)
-                .disableRetry();
+                .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS, TimeUnit.SECONDS);
         SslContext security = tls.get();
         if (security == null) {
             builder.usePlaintext();
@@ -131,6 +125,29 @@ public final class Dialer implements AutoCloseable {
             builder.sslContext(security);
         }
         return new Dialed(builder.build(), connection);
+    }
+
+    /**
+     * Begins a channel to a member, for a peer or an agent.
+     *
+     * @param opened receives each connection before it is registered
+     */
+    public static NettyChannelBuilder builder(InetSocketAddress member, EventLoopGroup loops,
+            Consumer<Channel> opened) {
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member)
+                .eventLoopGroup(loops)
+                .channelFactory(() -> {
+                    Channel connection = Sockets.of(loops).newClient();
+                    opened.accept(connection);
+                    return connection;
+                }, InetSocketAddress.class)
+                .withOption(ChannelOption.ALLOCATOR, SpareBuffers.ALLOCATOR)
+                .offloadExecutor(Runnable::run)
+                .disableRetry();
+        // Otherwise gRPC searches all jars for OpenCensus, for each channel.
+        InternalNettyChannelBuilder.setStatsEnabled(builder, false);
+        InternalNettyChannelBuilder.setTracingEnabled(builder, false);
+        return builder;
     }
 
     /**

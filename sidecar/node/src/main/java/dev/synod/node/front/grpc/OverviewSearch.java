@@ -53,7 +53,7 @@ final class OverviewSearch {
         WHOLE_NAME, PART_OF_NAME, OTHER
     }
 
-    /** The best items of one list. It has one more than an overview shows, if there are so many. */
+    /** The best matches of one list. It keeps one more than an overview shows, to notice a cut list. */
     static final class Hits<T> {
         private final Map<Rank, Set<T>> ranks = new EnumMap<>(Rank.class);
 
