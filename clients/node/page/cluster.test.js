@@ -101,7 +101,7 @@ describe("with a quorum", { concurrency: true }, () => {
     await page.fill("#filter", "web-1");
     await shows("#locks .note", "There is no lock matching “web-1” under default/config/.");
     await page.goto(`${limited.url}#name=default/private`);
-    await shows("#item p", "There is no lock, election, job or group with this name under default/config/.");
+    await shows("#item p", "There is no lock, election, job or group with this full name under default/config/.");
     await page.close();
   });
 
@@ -165,6 +165,9 @@ test("without a quorum, the page is dimmed, and keeps the time of its last confi
   await shows("#elections .note", "The last known state has no election");
   assert.doesNotMatch(await page.textContent("main"), / ago\)/);
   assert.match(await page.evaluate("getComputedStyle(document.querySelector('#groups')).filter"), /grayscale/);
+  await page.setViewportSize({ width: 390, height: 300 });
+  await page.evaluate("scrollTo(0, document.body.scrollHeight)");
+  assert.ok((await page.locator("#state").boundingBox()).y >= 0, "a phone shows the state after scrolling");
 
   dev.kill("SIGKILL");
   await signalMembers("SIGKILL", "member-0");

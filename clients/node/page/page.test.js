@@ -92,6 +92,11 @@ test("a job shows its next time and its runs, and comes first if it has failed",
   await shows("#jobs tr:first-child", /^shop\/report failed.*failed.* cron-1 \d+ (ms|s) Error: no paper$/);
   await shows("#jobs tr:last-child", /^shop\/backup@every.*succeeded.* cron-1 \d+ (ms|s|min) $/);
   await shows("#handovers li:first-child", "orders/42");
+
+  await page.goto(`${served.url}#filter=failing%20`);
+  await shows("#scope", "matching “failing”");
+  assert.deepEqual(await page.locator("#jobs .name").allTextContents(), ["shop/report"]);
+  await filter("");
 });
 
 test("stuck work is shown with the command that forces it, until its lock is released", async () => {
@@ -246,7 +251,8 @@ test("names are whole, and rows are readable, on a desktop and on a phone", asyn
 
 test("a view of something that does not exist says so", async () => {
   for (const [view, selector, text] of [
-    ["name=shop/absent", "#item p", "There is no lock, election, job or group with this name in any namespace."],
+    ["name=shop/absent", "#item p", "There is no lock, election, job or group with this full name in any namespace."],
+    ["name=report", "#item p", "A full name begins with its namespace."],
     ["name=<b>", "#item h2", "<b>"],
     ["session=1234567", "#sessions .note", "There is no session 1234567."],
     ["session=seven", "#problem", "this address names no view"],
@@ -296,6 +302,13 @@ test("a lock beyond the first 2,000 is found by its name, its pod and its sessio
   await shows("#elections .note", "There is no election matching “LATE-0” in any namespace.");
   await page.click("#sessions .name");
   await shows("#locks .rows", /^shop\/zone\/last this session holds it/);
+
+  client("late-1").lock("zone/last").catch(() => {});
+  await page.goto(served.url);
+  await shows("#locks .note", "Filter for “waiting” to see those with a queue.");
+  await filter("waiting");
+  await shows("#locks tr", /^shop\/zone\/last.*late-1/);
+  assert.equal(await page.locator("#locks .name", { hasText: "batch/" }).count(), 0);
 });
 
 test("a refresh keeps selected text, and the focus of a link whose row moves", async () => {

@@ -84,8 +84,8 @@ const address = () => new URLSearchParams(location.hash.slice(1));
 
 /** @returns {View} */
 function wantedView() {
-  const kind = ["name", "session", "filter"].find((key) => address().get(key)) ?? "";
-  return { kind, value: address().get(kind) ?? "" };
+  const kind = ["name", "session", "filter"].find((key) => address().get(key)?.trim()) ?? "";
+  return { kind, value: address().get(kind)?.trim() ?? "" };
 }
 
 const queryOf = (/** @type {View} */ { kind, value }) => kind && `${kind}=${encodeURIComponent(value)}`;
@@ -411,6 +411,7 @@ function section(id, items, { row, empty, more, urgent = () => false }) {
   let note = items.length ? "" : empty;
   if (more) note = `Only ${number(items.length)} are loaded.`;
   if (more && !isWhole()) note += " The filter also searches the others.";
+  if (more && !view.kind && id === "locks") note += " Filter for “waiting” to see those with a queue.";
   write(`#${id} .note`, note);
   write(`#${id} button`, unfolded ? "Show fewer" : `Show all ${number(items.length)}`);
   find(`#${id} button`).hidden = items.length <= ROWS_FOLDED;
@@ -487,8 +488,10 @@ function show() {
   write("#revision", `revision ${revision}`);
   write("#scope", `Scope: names ${scope()}${matching() && `,${matching()}`}`);
   write("#item h2", title);
-  write("#item p", [locks, elections, jobs, groups].some((items) => items.length) ? "" : none(
-    `lock, election, job or group ${view.kind === "name" ? "with this name" : "of this session"}`));
+  const missing = view.kind === "name"
+    ? `${none("lock, election, job or group with this full name")} A full name begins with its namespace.`
+    : none("lock, election, job or group of this session");
+  write("#item p", [locks, elections, jobs, groups].some((items) => items.length) ? "" : missing);
   find("#item").hidden = !isWhole();
   find("#members").hidden = isWhole();
   const answering = members.find((member) => member.answering);

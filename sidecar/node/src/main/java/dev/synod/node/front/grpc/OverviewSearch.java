@@ -3,6 +3,7 @@ package dev.synod.node.front.grpc;
 import dev.synod.coordination.v1.Group;
 import dev.synod.coordination.v1.GroupReplica;
 import dev.synod.coordination.v1.Job;
+import dev.synod.coordination.v1.JobState;
 import dev.synod.coordination.v1.OverviewSelection;
 import dev.synod.coordination.v1.StuckWork;
 import dev.synod.group.GroupScan;
@@ -255,8 +256,9 @@ final class OverviewSearch {
     }
 
     private boolean matches(StateMachine state, LockView lock) {
-        return matches(state, Stream.concat(lock.holders().stream().map(Holder::claimant),
-                lock.queue().stream().map(Waiter::claimant)));
+        return !lock.queue().isEmpty() && filter.equals("waiting")
+                || matches(state, Stream.concat(lock.holders().stream().map(Holder::claimant),
+                        lock.queue().stream().map(Waiter::claimant)));
     }
 
     private boolean matches(StateMachine state, ElectionView election) {
@@ -276,8 +278,11 @@ final class OverviewSearch {
     }
 
     private boolean matches(Job job) {
-        return matches(word(job.getState(), "JOB_STATE_")) || matches(job.getProblem()) || job.getRunsList()
-                .stream().anyMatch(run -> matches(run.getIdentity()) || matches(run.getError()));
+        // One word finds failing jobs and groups.
+        return job.getState() == JobState.JOB_STATE_FAILED && matches("failing")
+                || matches(word(job.getState(), "JOB_STATE_")) || matches(job.getProblem())
+                || job.getRunsList().stream()
+                        .anyMatch(run -> matches(run.getIdentity()) || matches(run.getError()));
     }
 
     /** A number alone would match almost every group, so it matches only shards that do not simply run. */
