@@ -159,6 +159,7 @@ public final class Planner {
             return new Decision.Act(new Action.PinImage(), Reason.PinningImage,
                     "all members run " + desired.image() + ", and keep it if spec.image is removed");
         }
-        return StateMemory.last(desired, observed, confirmed);
+        Decision memory = StateMemory.last(desired, observed, confirmed);
+        return memory == null ? AgentCapacity.last(desired, observed) : memory;
     }
 }

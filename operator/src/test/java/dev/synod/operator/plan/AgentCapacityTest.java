@@ -37,4 +37,12 @@ final class AgentCapacityTest {
         assertThat(Scene.of(3, 0).agents(2_000, 2_048).wantsHash("new").action())
                 .isInstanceOf(Action.DeletePod.class);
     }
+
+    @Test
+    void theStatusSaysWhenFewPlacesAreLeft() {
+        assertThat(Scene.of(3, 0).agents(1_000, 2_048).decision().message()).doesNotContain("agents");
+
+        assertThat(Scene.of(3, 0).agents(1_100, 2_048).decision()).isInstanceOf(Decision.Settled.class)
+                .extracting(Decision::message).asString().contains("4096 places", "raise spec.agents.max");
+    }
 }
