@@ -185,6 +185,8 @@ final class PlannerWalkTest {
                 Reason.Restoring, Reason.RestoreFailed,
                 // This world has no nodes. LostVolumesTest covers their loss.
                 Reason.NodeGone,
+                // Nor has it agents. AgentCapacityTest covers them.
+                Reason.TooManyAgents,
                 // Upgrade decides about these.
                 Reason.RaisingLevel, Reason.RecordingLevel, Reason.ImageTooOld));
         assertThat(seen).containsAll(reasons.stream().map(Reason::name).toList());
