@@ -35,7 +35,7 @@ public final class RegistrationClaim<V> {
     /** An owner that changes its value without a pause would win against each conditional write. */
     private static final int CONDITIONAL_TAKES_MAX = 3;
     private static final long PAUSE_NANOS = 1_000_000_000;
-    /** If somebody has deleted or overwritten the key of a live owner, that owner needs a read and a write. */
+    /** An owner whose key was deleted or overwritten needs a read and a write to restore it. */
     private static final long OWNER_FIRST_NANOS = 500_000_000;
     private static final Found MISSING = new Found(0, 0, 0);
 
