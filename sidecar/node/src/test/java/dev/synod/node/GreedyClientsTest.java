@@ -119,7 +119,7 @@ final class GreedyClientsTest {
         assertThat(member.api().unsentBytes()).isPositive()
                 .isLessThan(CallLimits.DEFAULT.answerBytesMax());
         session.heartbeat(1);
-        assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
+        assertThat(session.reply().getSequence()).isEqualTo(1);
     }
 
     private int openCalls() {
@@ -164,7 +164,7 @@ final class GreedyClientsTest {
         }
 
         session.heartbeat(1);
-        assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
+        assertThat(session.reply().getSequence()).isEqualTo(1);
     }
 
     @Test
@@ -186,8 +186,7 @@ final class GreedyClientsTest {
 
         put("after", 1);
         holder.heartbeat(1);
-        assertThat(holder.received().next().hasHeartbeatReply()).as("the session was not attached again")
-                .isTrue();
+        assertThat(holder.next().hasHeartbeatReply()).as("the session was not attached again").isTrue();
     }
 
     private static AcquireLockRequest acquire(AttachedSession session, String owner) {

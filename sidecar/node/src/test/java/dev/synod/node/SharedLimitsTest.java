@@ -114,7 +114,7 @@ final class SharedLimitsTest {
             ValueServiceGrpc.newBlockingStub(other).putValue(PutValueRequest.newBuilder().setKey("other")
                     .setValue(ByteString.copyFrom(new byte[1_000_000])).build());
             session.heartbeat(1);
-            assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
+            assertThat(session.reply().getSequence()).isEqualTo(1);
             release(other, session, "other", token);
         }
     }

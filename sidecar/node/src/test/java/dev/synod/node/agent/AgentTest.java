@@ -340,7 +340,7 @@ class AgentTest {
         assertThat(attached.getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
         assertThat(attached.getTtl().getSeconds()).isEqualTo(10);
         assertThat(attached.getGuaranteedFor().getSeconds()).isBetween(1L, 9L);
-        AttachSessionResponse.HeartbeatReply reply = session.received().next().getHeartbeatReply();
+        AttachSessionResponse.HeartbeatReply reply = session.reply();
         assertThat(reply.getSequence()).isEqualTo(9);
         assertThat(reply.getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
         assertThat(guarantees(session.id())).isTrue();
@@ -357,10 +357,9 @@ class AgentTest {
                 () -> second.sessions().guarantees(session.id()), first.group()).join());
 
         assertThat(locks().acquireLock(ask(session)).getFencingToken()).isEqualTo(token);
-        assertThat(session.received().next().hasAttached()).isTrue();
+        assertThat(session.next().hasAttached()).isTrue();
         session.heartbeat(1);
-        assertThat(session.received().next().getHeartbeatReply().getState())
-                .isEqualTo(SessionState.SESSION_STATE_ACTIVE);
+        assertThat(session.reply().getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
     }
 
     @Test
@@ -408,8 +407,7 @@ class AgentTest {
 
         assertThat(again.received().next().getAttached().getAttachGeneration()).isGreaterThan(generation);
         again.heartbeat(1);
-        assertThat(again.received().next().getHeartbeatReply().getState())
-                .isEqualTo(SessionState.SESSION_STATE_ACTIVE);
+        assertThat(again.reply().getState()).isEqualTo(SessionState.SESSION_STATE_ACTIVE);
     }
 
     @Test
@@ -419,7 +417,7 @@ class AgentTest {
 
         AttachedSession other = first.attach(channel, session.created());
 
-        assertThat(other.received().next().hasAttached()).isTrue();
+        assertThat(other.next().hasAttached()).isTrue();
         nextState(session, SessionState.SESSION_STATE_MOVED);
         session.received().end();
     }
@@ -446,7 +444,7 @@ class AgentTest {
 
         locks().breakLock(BreakLockRequest.newBuilder().setName("orders").setReason("stuck").build());
 
-        assertThat(session.received().next().getClaimLost().getReason()).isEqualTo("stuck");
+        assertThat(session.next().getClaimLost().getReason()).isEqualTo("stuck");
     }
 
     @Test
@@ -503,7 +501,7 @@ class AgentTest {
 
         first.coordinator.play(() -> agent.drain(java.time.Duration.ofSeconds(7)));
 
-        assertThat(session.received().next().getDraining().getStopsWithin().getSeconds()).isEqualTo(7);
+        assertThat(session.next().getDraining().getStopsWithin().getSeconds()).isEqualTo(7);
         Shown shown = Shown.of(() -> locks().getLock(GetLockRequest.newBuilder().setName("a").build()));
         assertThat(shown.reason()).isEqualTo("DRAINING");
     }

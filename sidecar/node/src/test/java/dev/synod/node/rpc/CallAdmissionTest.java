@@ -203,12 +203,12 @@ class CallAdmissionTest {
 
         CompletableFuture<Void> drained = drain();
 
-        assertThat(session.received().next().getDraining().getStopsWithin().getSeconds()).isEqualTo(20);
+        assertThat(session.next().getDraining().getStopsWithin().getSeconds()).isEqualTo(20);
         session.heartbeat(1);
-        assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(1);
+        assertThat(session.reply().getSequence()).isEqualTo(1);
         await().until(drained::isDone); // though the application stays attached
         session.heartbeat(2);
-        assertThat(session.received().next().getHeartbeatReply().getSequence()).isEqualTo(2);
+        assertThat(session.reply().getSequence()).isEqualTo(2);
     }
 
     @Test

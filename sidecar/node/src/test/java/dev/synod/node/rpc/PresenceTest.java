@@ -66,7 +66,7 @@ class PresenceTest {
         session.requests()
                 .onNext(AttachSessionRequest.newBuilder().setHeartbeat(AttachSessionRequest.Heartbeat
                         .newBuilder().setSequence(1).setSocket(change.apply(own.toBuilder()))).build());
-        return session.received().next().getHeartbeatReply().getSocketDiffers();
+        return session.reply().getSocketDiffers();
     }
 
     /** Closes the socket without a word of HTTP/2, as the end of a process does. */

@@ -139,7 +139,7 @@ class ElectionServiceTest {
         assertThat(next.next().getElected().getFencingToken()).isEqualTo(response.getFencingToken());
         assertThat(old.next().getDeposed().getCause()).isEqualTo(Cause.CAUSE_TRANSFERRED);
         assertThat(old.next().getQueued().getPosition()).isEqualTo(1);
-        AttachSessionResponse.ClaimLost lost = first.received().next().getClaimLost();
+        AttachSessionResponse.ClaimLost lost = first.next().getClaimLost();
         assertThat(lost.getName()).isEqualTo("scheduler");
         assertThat(lost.getFencingToken()).isEqualTo(token);
     }

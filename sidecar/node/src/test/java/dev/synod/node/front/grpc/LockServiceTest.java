@@ -293,7 +293,7 @@ class LockServiceTest {
 
         served.locks().breakLock(BreakLockRequest.newBuilder().setName("orders").setReason("stuck").build());
 
-        AttachSessionResponse.ClaimLost lost = session.received().next().getClaimLost();
+        AttachSessionResponse.ClaimLost lost = session.next().getClaimLost();
         assertThat(lost.getKind()).isEqualTo(ClaimKind.CLAIM_KIND_LOCK);
         assertThat(lost.getNamespace()).isEqualTo("default");
         assertThat(lost.getName()).isEqualTo("orders");
