@@ -207,6 +207,12 @@
             <artifactId>synod-repository</artifactId>
             <scope>test</scope>
         </dependency>
+        <!-- Makes the certificates of tests. -->
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcpkix-jdk18on</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
