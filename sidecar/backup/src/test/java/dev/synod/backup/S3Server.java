@@ -31,7 +31,8 @@ final class S3Server implements AutoCloseable {
         Path log = folder.resolve("rclone.log");
         List<String> command = new ArrayList<>(List.of(program().toString(), "serve", "s3",
                 folder.resolve("s3").toString(), "--addr=127.0.0.1:0", "--auth-key=synod,only-for-this-test",
-                "--config=", "--dir-cache-time=0s", "--cache-dir=" + folder.resolve("cache")));
+                "--config=", "--cache-dir=" + folder.resolve("cache"),
+                "--dir-cache-time=100ms")); // with 0s, rclone keeps a processor busy
         command.addAll(List.of(options));
         process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
