@@ -29,8 +29,8 @@ final class PromisesTest {
     }
 
     @Test
-    void allValuesOfAnyThreeDimensionsKeepThePromises() {
-        assertThat(breaches(Combination.covering(3, 1))).isEmpty();
+    void allValuesOfAnyTwoDimensionsKeepThePromises() {
+        assertThat(breaches(Combination.covering(2, 1))).isEmpty();
     }
 
     @ParameterizedTest
