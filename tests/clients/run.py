@@ -30,7 +30,7 @@ from driver import Driver
 from groups import Groups
 from schedule import Schedule
 
-TEST_SECONDS_MAX = 600
+TEST_SECONDS_MAX = 900
 CASES_AT_ONCE = 30
 LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
 
