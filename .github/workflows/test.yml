@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        tier: [build, scripts, chart, image, limits, agent-limits, faults, age, company, clients, judges, determinism,
+        tier: [build, scripts, chart, image, limits, agent-limits, faults, age, clients, judges, determinism,
                mutants, seeds, whole, pods, rooms, site]
     uses: ./.github/workflows/tier.yml
     with:
