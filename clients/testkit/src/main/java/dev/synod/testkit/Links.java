@@ -61,7 +61,7 @@ final class Links implements AutoCloseable {
     synchronized void open(String dialed, int port, List<String> others) throws IOException {
         for (String dialing : others) {
             if (!dialing.equals(dialed)) {
-                LinkProxy proxy = new LinkProxy(0, port, (from, to) -> dialing);
+                LinkProxy proxy = new LinkProxy(port, (from, to) -> dialing);
                 proxies.put(new Ends(dialing, dialed), proxy);
                 targets.put(proxy.port(), port);
             }

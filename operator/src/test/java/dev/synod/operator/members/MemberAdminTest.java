@@ -265,7 +265,7 @@ final class MemberAdminTest {
     }
 
     @Test
-    void invalidCertificatesAreReportedWithoutAnException() {
+    void invalidCertificatesAreReportedWithoutAnException() throws Exception {
         KeyMaterial broken = new KeyMaterial("broken", "broken");
         try (RealMembers members = new RealMembers(folder)) {
             members.hosts.put(FIRST, "127.0.0.1");

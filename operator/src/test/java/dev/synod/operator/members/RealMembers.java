@@ -7,6 +7,7 @@ import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
 import dev.synod.node.testing.LoopbackMember;
+import dev.synod.node.testing.PortBlock;
 import dev.synod.node.tls.CertificateFiles;
 import dev.synod.operator.act.CertificateProblems;
 import dev.synod.operator.act.MemberIssuer;
@@ -73,12 +74,14 @@ final class RealMembers implements AutoCloseable {
     private final Path folder;
     /** The number of the first address. Clusters that run at the same time have different addresses. */
     private final int firstAddress = CLUSTERS.getAndIncrement() * MEMBERS_MAX % (12 * MEMBERS_MAX);
+    /** Not chosen by the kernel, which could give the same number to another port of a member. */
+    private final PortBlock block = PortBlock.reserve();
+    private final int adminPort = block.ports().get(0);
+    private final int peerPort = block.ports().get(1);
     /** Whether members find each other. The operator uses addresses, and reaches them anyway. */
     volatile boolean resolves = true;
-    private int adminPort;
-    private int peerPort;
 
-    RealMembers(Path folder) {
+    RealMembers(Path folder) throws IOException {
         this.folder = folder;
     }
 
@@ -105,8 +108,6 @@ final class RealMembers implements AutoCloseable {
             }
             return new InetSocketAddress(known, address.port());
         });
-        adminPort = node.ports().ofAdmin();
-        peerPort = node.ports().ofPeers();
         hosts.put(slot, host);
         nodes.put(slot, node);
     }
@@ -224,5 +225,6 @@ final class RealMembers implements AutoCloseable {
     public void close() {
         admin.close();
         nodes.values().forEach(Node::close);
+        block.close();
     }
 }

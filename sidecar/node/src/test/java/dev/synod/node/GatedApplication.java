@@ -2,6 +2,7 @@ package dev.synod.node;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.synod.node.testing.PortBlock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -28,12 +29,13 @@ final class GatedApplication implements AutoCloseable {
     final AtomicLong flooded = new AtomicLong();
     volatile int status = 200;
     private final String name;
+    private final PortBlock block = PortBlock.reserve();
     private ServerSocket server;
     private Thread accepting;
 
     GatedApplication(String name, String address) throws IOException {
         this.name = name;
-        this.server = new ServerSocket(0, 1_024, InetAddress.ofLiteral(address));
+        this.server = new ServerSocket(port(), 1_024, InetAddress.ofLiteral(address));
         start(server);
     }
 
@@ -45,12 +47,12 @@ final class GatedApplication implements AutoCloseable {
     void restart() throws IOException, InterruptedException {
         server.close();
         accepting.join();
-        server = new ServerSocket(server.getLocalPort(), 1_024, server.getInetAddress());
+        server = new ServerSocket(port(), 1_024, server.getInetAddress());
         start(server);
     }
 
     int port() {
-        return server.getLocalPort();
+        return block.ports().getFirst();
     }
 
     private void accept(ServerSocket port) {
@@ -108,5 +110,6 @@ final class GatedApplication implements AutoCloseable {
     @Override
     public void close() throws IOException {
         server.close();
+        block.close();
     }
 }

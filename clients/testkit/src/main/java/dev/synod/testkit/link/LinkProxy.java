@@ -62,23 +62,22 @@ public final class LinkProxy implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * Listens on loopback.
+     * Listens on any port of loopback.
      *
-     * @param port the port to listen on; 0 for any
      * @param targetPort the port of the member
      * @param dialer finds the member that opened a connection
-     * @throws IOException if the port cannot be used
+     * @throws IOException if no port is free
      */
-    public LinkProxy(int port, int targetPort, Dialer dialer) throws IOException {
-        this.listening = new ServerSocket(port, 64, InetAddress.getLoopbackAddress());
+    public LinkProxy(int targetPort, Dialer dialer) throws IOException {
+        this.listening = new ServerSocket(0, 64, InetAddress.getLoopbackAddress());
         this.targetPort = targetPort;
         this.dialer = dialer;
-        Thread.ofVirtual().name("proxy-" + port).start(this::accept);
+        Thread.ofVirtual().name("proxy-" + targetPort).start(this::accept);
     }
 
     /** Listens on any port of loopback. All connections belong to the member with the empty name. */
     public LinkProxy(int targetPort) throws IOException {
-        this(0, targetPort, (_, _) -> null);
+        this(targetPort, (_, _) -> null);
     }
 
     /** Returns the port to connect to. */

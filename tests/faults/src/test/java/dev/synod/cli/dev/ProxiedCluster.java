@@ -56,7 +56,7 @@ final class ProxiedCluster implements AutoCloseable {
      */
     private int behindProxy(MemberPlan member) {
         try {
-            LinkProxy proxy = new LinkProxy(0, member.ports().peers(), this::dialer);
+            LinkProxy proxy = new LinkProxy(member.ports().peers(), this::dialer);
             proxies.put(member.name(), proxy);
             return proxy.port();
         } catch (IOException e) {

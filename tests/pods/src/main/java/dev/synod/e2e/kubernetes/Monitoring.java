@@ -1,6 +1,7 @@
 package dev.synod.e2e.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.synod.node.testing.PortBlock;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.Config;
@@ -9,8 +10,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLConnection;
 import java.net.URLEncoder;
@@ -63,7 +62,8 @@ public final class Monitoring implements AutoCloseable {
     private final KubernetesClient client;
     private final Path folder = Files.createTempDirectory("synod-prometheus-"); // mode 700
     private final List<JsonNode> monitors;
-    private final String address;
+    private final PortBlock block = PortBlock.reserve();
+    private final String address = "127.0.0.1:" + block.ports().getFirst();
     private final Process process;
     private final ScheduledExecutorService discovery = Executors.newSingleThreadScheduledExecutor();
 
@@ -85,9 +85,6 @@ public final class Monitoring implements AutoCloseable {
         Files.write(folder.resolve("tls.key"), Base64.getDecoder().decode(api.getClientKeyData()));
         Files.writeString(folder.resolve("prometheus.yml"),
                 CONFIGURATION.replace("API_SERVER", client.getMasterUrl().getAuthority()));
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
         process = new ProcessBuilder("prometheus", "--config.file=" + folder.resolve("prometheus.yml"),
                 "--storage.tsdb.path=" + folder.resolve("series"), "--web.listen-address=" + address)
                 .redirectErrorStream(true).redirectOutput(stage.traces().resolve("prometheus.log").toFile())
@@ -209,6 +206,7 @@ public final class Monitoring implements AutoCloseable {
     public void close() throws IOException {
         discovery.close();
         process.destroyForcibly().onExit().join();
+        block.close();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);
