@@ -238,6 +238,13 @@ test("the keyboard reaches all 19 waiters of a lock, and the session of each", a
   await shows("#keys .rows", /^shop\/pods\/last$/);
 });
 
+test("after Back, the focus is on the link to the item that was left", async () => {
+  await page.goBack();
+  await shows("#item h2:focus", "shop/busy");
+  await page.goBack();
+  await shows("#locks a:focus", "shop/busy");
+});
+
 test("names are whole, and rows are readable, on a desktop and on a phone", async () => {
   for (const width of [390, 1280]) {
     await page.setViewportSize({ width, height: 720 });

@@ -507,9 +507,18 @@ function expire() {
   show();
 }
 
+/** Puts the focus on the title of an item, or back on the link to the item that was left. @param {View} left */
+function moveFocus(left) {
+  if (isWhole()) {
+    find("#item h2").focus();
+  } else if (document.activeElement !== filter) {
+    [...document.links].find((each) => each.getAttribute("href") === `#${left.kind}=${left.value}`)?.focus();
+  }
+}
+
 /** @param {View} asked */
 async function refresh(asked) {
-  const isOther = queryOf(asked) !== queryOf(view);
+  const before = view;
   try {
     const response = await fetch(`overview.json?${queryOf(asked)}`, { signal: AbortSignal.timeout(PATIENCE_MS) });
     /** @type {{ overview?: Overview, problem?: string }} */
@@ -525,7 +534,7 @@ async function refresh(asked) {
     problem = late ? "the cluster does not answer in time" : "the command that serves this page has ended";
   }
   show();
-  if (isOther && !problem && isWhole()) find("#item h2").focus();
+  if (queryOf(view) !== queryOf(before)) moveFocus(before);
 }
 
 function followAddress() {
