@@ -339,6 +339,8 @@ final class RoutineScenario extends InstalledScenario {
     void jobsFailOrHangAndPodsAreRefused() {
         String billing = manifests.get(1).replace("{name: shop}", "{name: shop, labels: {step: jobs}}")
                 .replace("shop", "billing").replace("replicas: 3", "replicas: 1")
+                // A pod that is deleted waits for its runs, and two of these never end.
+                .replaceFirst("terminationGracePeriodSeconds: .*", "terminationGracePeriodSeconds: 30")
                 .replaceFirst("report schedule.*", """
                         |
                         weekly schedule=@yearly port=8080 path=/fail
