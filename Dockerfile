@@ -1,7 +1,7 @@
 # Builds Synod with Docker and its plugin buildx, or with Podman 4.3 or later. The host needs nothing else.
 #
-#   docker build --target sidecar --tag synod/sidecar:0.11.0-SNAPSHOT .
-#   docker build --target operator --tag synod/operator:0.11.0-SNAPSHOT .
+#   docker build --target sidecar --tag synod/sidecar:0.12.0-SNAPSHOT .
+#   docker build --target operator --tag synod/operator:0.12.0-SNAPSHOT .
 #   docker build --target release --output target/release .
 #
 # For nodes with another processor, add --platform linux/amd64 or linux/arm64. docs/internals/image.md describes that,
@@ -83,7 +83,7 @@ COPY --from=release-build /release /
 # tests/systems/run compares them.
 FROM scratch AS settings
 ARG SYNOD_COMMIT=unknown
-LABEL org.opencontainers.image.version="0.11.0-SNAPSHOT" org.opencontainers.image.revision="${SYNOD_COMMIT}" \
+LABEL org.opencontainers.image.version="0.12.0-SNAPSHOT" org.opencontainers.image.revision="${SYNOD_COMMIT}" \
     org.opencontainers.image.vendor="Synod" \
     org.opencontainers.image.licenses="Apache-2.0 AND GPL-2.0-only WITH Classpath-exception-2.0 AND LGPL-2.1-or-later AND GPL-3.0-or-later WITH GCC-exception-3.1 AND MPL-2.0 AND Zlib"
 ENV PATH=/usr/bin LANG=C.UTF-8 MALLOC_ARENA_MAX=2

@@ -15,7 +15,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: Helm
 value: 1000000000 # the highest below the classes of the system

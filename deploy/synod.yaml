@@ -28,7 +28,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -62,7 +62,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -84,7 +84,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 # The operator's pods request the token themselves.
@@ -101,7 +101,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 type: Opaque
@@ -114,7 +114,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -137,7 +137,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -158,7 +158,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -218,7 +218,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -237,7 +237,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -254,7 +254,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -274,7 +274,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -294,7 +294,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -316,7 +316,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 rules:
@@ -346,7 +346,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 roleRef:
@@ -368,7 +368,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -392,7 +392,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -416,7 +416,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 spec:
@@ -434,7 +434,7 @@ spec:
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: synod
         app.kubernetes.io/part-of: synod
-        app.kubernetes.io/version: 0.11.0-SNAPSHOT
+        app.kubernetes.io/version: 0.12.0-SNAPSHOT
     spec:
       serviceAccountName: synod-operator
       automountServiceAccountToken: true
@@ -449,7 +449,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: "synod/operator:0.11.0-SNAPSHOT"
+          image: "synod/operator:0.12.0-SNAPSHOT"
           imagePullPolicy: Never
           env:
             - name: SYNOD_OPERATOR_NAMESPACE
@@ -463,7 +463,7 @@ spec:
             - name: SYNOD_OPERATOR_POD_LABELS
               value: "app.kubernetes.io/component=operator,app.kubernetes.io/instance=synod,app.kubernetes.io/name=synod"
             - name: SYNOD_OPERATOR_SIDECAR_IMAGE
-              value: "synod/sidecar:0.11.0-SNAPSHOT"
+              value: "synod/sidecar:0.12.0-SNAPSHOT"
             - name: SYNOD_OPERATOR_LEASE
               value: synod-operator
             - name: SYNOD_OPERATOR_LISTEN
@@ -547,7 +547,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:
@@ -632,7 +632,7 @@ metadata:
     app.kubernetes.io/name: synod
     app.kubernetes.io/instance: synod
     app.kubernetes.io/component: operator
-    app.kubernetes.io/version: "0.11.0-SNAPSHOT"
+    app.kubernetes.io/version: "0.12.0-SNAPSHOT"
     app.kubernetes.io/part-of: synod
     app.kubernetes.io/managed-by: kubectl
 webhooks:

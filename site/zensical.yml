@@ -2,7 +2,7 @@
 site_name: Synod
 site_url: https://docs.synod.dev/
 site_description: Scheduled jobs, leader election, locks, shards and shared values for applications on Kubernetes.
-copyright: Synod 0.11.0-SNAPSHOT, under the Apache License 2.0
+copyright: Synod 0.12.0-SNAPSHOT, under the Apache License 2.0
 docs_dir: pages
 site_dir: html
 extra_css: [assets/site.css]

@@ -1,4 +1,4 @@
-# Publishes a release for a tag such as v0.11.0. docs/internals/first-release.md lists the settings that it needs.
+# Publishes a release for a tag such as v0.12.0. docs/internals/first-release.md lists the settings that it needs.
 name: release
 
 on:

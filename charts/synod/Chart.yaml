@@ -4,8 +4,8 @@ description: "The operator of Synod: locks, leader election and small shared sta
 type: application
 home: https://docs.synod.dev/
 # Both are the version of the tree; a test holds them equal to pom.xml.
-version: 0.11.0-SNAPSHOT
-appVersion: 0.11.0-SNAPSHOT
+version: 0.12.0-SNAPSHOT
+appVersion: 0.12.0-SNAPSHOT
 kubeVersion: ">=1.29.0-0"
 keywords:
   - coordination

@@ -6,7 +6,7 @@
     <!-- This has no parent, so that projects that import it do not get the versions of all our libraries. -->
     <groupId>dev.synod</groupId>
     <artifactId>synod-bom</artifactId>
-    <version>0.11.0-SNAPSHOT</version>
+    <version>0.12.0-SNAPSHOT</version>
     <packaging>pom</packaging>
 
     <name>Synod BOM</name>

@@ -36,7 +36,7 @@ spec:
       initContainers:
         # The pods of members start before there is a quorum. Applications that wait for the cluster do not need this.
         - name: quorum
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, wait, --for=leader, --timeout=10m]
           resources:
             requests:
@@ -51,7 +51,7 @@ spec:
               drop: [ALL]
       containers:
         - name: web
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, kv, watch, config/, --prefix]
           resources:
             requests:
@@ -65,7 +65,7 @@ spec:
             capabilities:
               drop: [ALL]
         - name: worker
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, election, run, jobs/publish, --again, --]
           args: [synodctl, kv, watch, config/, --prefix]
           resources:
@@ -98,7 +98,7 @@ spec:
       initContainers:
         # Added by synodctl inject --cluster shop --agent reports, with the Secret of this agent.
         - name: synod
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           restartPolicy: Always
           args:
             - --form=agent
@@ -182,7 +182,7 @@ spec:
                   fieldPath: metadata.labels['rollouts-pod-template-hash']
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
+          image: synod/sidecar:0.12.0-SNAPSHOT # replace this by the image of your application
           command: [synodctl, kv, watch, config/, --prefix]
           envFrom:
             - configMapRef:

@@ -21,7 +21,7 @@ spec:
       initContainers:
         # Added by synodctl inject --cluster minimal. The agent starts before the application and ends after it.
         - name: synod
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           restartPolicy: Always
           args:
             - --form=agent
@@ -105,7 +105,7 @@ spec:
                   fieldPath: metadata.labels['rollouts-pod-template-hash']
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application
+          image: synod/sidecar:0.12.0-SNAPSHOT # replace this by the image of your application
           command: [synodctl, election, run, work, --again, --]
           args: [synodctl, kv, watch, jobs/, --prefix]
           envFrom:

@@ -20,7 +20,7 @@ spec:
       initContainers:
         # The pods of members start before there is a quorum. Applications that wait for the cluster do not need this.
         - name: quorum
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, wait, --for=leader, --timeout=10m]
           resources:
             requests:
@@ -35,7 +35,7 @@ spec:
               drop: [ALL]
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           # The command after -- runs while this pod leads, and is stopped before another pod can lead. If it
           # writes to another system, it must send SYNOD_FENCING_TOKEN with each write.
           command: [synodctl, election, run, scheduler, --again, --]

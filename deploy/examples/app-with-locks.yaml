@@ -22,7 +22,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           # The lock and the number have the name stock. The application waits until the cluster has started.
           command: [synodctl, demo, stock, --every=1s]
           resources:

@@ -6,7 +6,7 @@
     <parent>
         <groupId>dev.synod</groupId>
         <artifactId>synod-sidecar</artifactId>
-        <version>0.11.0-SNAPSHOT</version>
+        <version>0.12.0-SNAPSHOT</version>
     </parent>
 
     <artifactId>synod-admin</artifactId>

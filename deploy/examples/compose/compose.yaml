@@ -8,7 +8,7 @@ name: synod
 
 x-replica: &replica
   # Use the image of your application here, and its command after "--".
-  image: synod/sidecar:0.11.0-SNAPSHOT
+  image: synod/sidecar:0.12.0-SNAPSHOT
   pull_policy: never
   entrypoint: [synodctl]
   command: [job, run, count, --schedule, "@every 5s", --timeout, 2m, --, synodctl, demo, --rounds, "1"]
@@ -19,7 +19,7 @@ x-replica: &replica
 
 services:
   synod:
-    image: synod/sidecar:0.11.0-SNAPSHOT
+    image: synod/sidecar:0.12.0-SNAPSHOT
     pull_policy: never # this name does not belong to Synod in any public registry
     entrypoint: [synodctl]
     command: [dev, --publish, --quiet]

@@ -17,7 +17,7 @@ spec:
     spec:
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, group, run, orders, --shards, "4", --]
           args: [synodctl, kv, watch, orders/, --prefix]
           # A version whose work fails stops its rollout.

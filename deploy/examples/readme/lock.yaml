@@ -15,6 +15,6 @@ spec:
       restartPolicy: Never
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           command: [synodctl, lock, run, site, --, synodctl, kv, put, published, "yes"]
           resources: {requests: {cpu: 100m}}

@@ -25,7 +25,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT # replace this by the image of your application, with synodctl
+          image: synod/sidecar:0.12.0-SNAPSHOT # replace this by the image of your application, with synodctl
           command: [synodctl, job, run, billing/report, --schedule, "@every 5s", --finish-within, 1m, --]
           args: [synodctl, kv, put, billing/reported, "yes"]
           resources:

@@ -36,7 +36,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: app
-          image: synod/sidecar:0.11.0-SNAPSHOT
+          image: synod/sidecar:0.12.0-SNAPSHOT
           # Increments the shared number @common/stock under the lock of that name, which it holds for two seconds.
           command: [synodctl, demo, "@common/stock", --work=2s, --every=100ms]
           resources:

@@ -6,7 +6,7 @@
     <!-- Without a parent: these programs share nothing with Synod but ZooKeeper's protocol. -->
     <groupId>dev.synod</groupId>
     <artifactId>synod-judges-programs</artifactId>
-    <version>0.11.0-SNAPSHOT</version>
+    <version>0.12.0-SNAPSHOT</version>
     <name>Programs that need ZooKeeper</name>
     <description>The class paths of run: one profile for each program, because each has its own version of ZooKeeper's client.</description>
 

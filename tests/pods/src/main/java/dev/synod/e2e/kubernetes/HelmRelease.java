@@ -44,7 +44,7 @@ public final class HelmRelease implements AutoCloseable {
         values = List.of("crds.create=false", "rbac.aggregate=false", "resources.requests.cpu=20m",
                 "watch.namespaces={" + stage.namespace() + "}",
                 "image.tag=" + tag(System.getProperty("synod.e2e.operatorImage",
-                        "synod/operator:0.11.0-SNAPSHOT")));
+                        "synod/operator:0.12.0-SNAPSHOT")));
     }
 
     /** The tag of an image. */

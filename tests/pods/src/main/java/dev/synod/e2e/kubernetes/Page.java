@@ -27,7 +27,7 @@ public final class Page {
     public List<String> commandsAfter(String beginning) {
         String part = text.substring(text.indexOf("```sh\n", text.indexOf("\n" + beginning)));
         return part.substring(0, part.indexOf("\n```\n")).lines().skip(1)
-                .map(line -> line.replaceFirst(" +# .*", "").replace(" synod-0.11.0.tgz ", " charts/synod ")
+                .map(line -> line.replaceFirst(" +# .*", "").replace(" synod-0.12.0.tgz ", " charts/synod ")
                         .replace(" examples/", " deploy/examples/"))
                 .toList();
     }

@@ -59,7 +59,7 @@ public final class Stage implements AutoCloseable {
 
     /** The tested image of the sidecar. */
     public static String sidecarImage() {
-        return System.getProperty("synod.e2e.sidecar", "synod/sidecar:0.11.0-SNAPSHOT");
+        return System.getProperty("synod.e2e.sidecar", "synod/sidecar:0.12.0-SNAPSHOT");
     }
 
     /** The same image with another tag, for rolling updates. */

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 @Tag(Scenario.LONG)
 final class UpgradeScenario extends Scenario {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The level of release 0.10.0. */
-    private static final int PREVIOUS_LEVEL = 6;
+    /** The level of release 0.11.0. */
+    private static final int PREVIOUS_LEVEL = 7;
 
     /** An application behind an agent of that release keeps its lock, although DNS gives stale addresses. */
     @Test
