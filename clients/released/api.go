@@ -246,3 +246,30 @@ var _ interface {
 	Get(string) ([]byte, error)
 	Put(string, []byte) error
 } = &synod.Tx{}
+
+var _ interface {
+	CacheFrom(string, map[string][]byte, func(map[string]synod.Value)) (*synod.Cache, error)
+	ForceClose() error
+	RegisterWhileReady(context.Context, string, []byte) (*synod.Registration, error)
+} = &synod.Client{}
+
+var _ interface {
+	CatchUp(context.Context) error
+	Snapshot() (*synod.Snapshot, error)
+	Snapshots(context.Context) iter.Seq[*synod.Snapshot]
+	WaitFor(context.Context, int64) error
+} = &synod.Cache{}
+
+var _ interface {
+	All() iter.Seq2[string, synod.Value]
+	Get(string) (synod.Value, bool)
+	Len() int
+} = &synod.Snapshot{}
+
+var _ interface {
+	MarkFinished()
+} = &synod.Run{}
+
+var _ interface {
+	List(string) (map[string][]byte, error)
+} = &synod.Tx{}

@@ -197,3 +197,10 @@ client.cache("a", { onChange: async (values) => values satisfies ReadonlyMap<str
 cache instanceof Cache && (cache satisfies { values: ReadonlyMap<string, Value>; isCurrent: boolean });
 cache.get("a") satisfies Value | undefined;
 cache.close() satisfies Promise<void>;
+
+client.close({ force: true }) satisfies Promise<unknown>;
+run.markFinished();
+client.register("a", value, { whileReady: true });
+[client.cache("a", { initial: { a: value } }), client.cache("a", { initial: new Map([["a", value]]) })];
+[cache.waitFor(1n), cache.catchUp()] satisfies Promise<void>[];
+client.transact((tx: Tx) => tx.list("a")) satisfies Promise<Map<string, Buffer>>;

@@ -412,3 +412,25 @@ def batches_async(client: Client) -> list[AsyncGenerator[Batch, None]]:
 
 def revisions(batch: Batch) -> list[tuple[int, list[Change]]]:
     return [batch, (batch.revision, batch.changes)]
+
+
+async def forced_closes(client: Client, run: Run) -> None:
+    run.mark_finished()
+    client.close(force=True)
+    await client.close_async(force=True)
+
+
+async def registrations_while_ready(client: Client) -> list[Registration]:
+    return [client.register("a", "a", while_ready=True), await client.register_async("a", "a", while_ready=True)]
+
+
+async def caches_that_wait(client: Client, cache: Cache, initial: Mapping[str, bytes | str]) -> list[Cache]:
+    cache.wait_for(1)
+    cache.catch_up()
+    await cache.wait_for_async(1)
+    await cache.catch_up_async()
+    return [client.cache("a", initial=initial), await client.cache_async("a", initial=initial)]
+
+
+async def lists_in_transactions(tx: Transaction, other: AsyncTransaction) -> list[dict[str, bytes]]:
+    return [tx.list_values("a"), await other.list_values("a")]
