@@ -56,7 +56,7 @@ public final class SynodCluster implements Cluster {
      * @param optimizingCompiler whether the members use the optimizing compiler
      * @param uncached whether the members start without their AOT cache
      * @param zooKeeperPort the port of the first member for clients of ZooKeeper, and the others have the
-     *     next ones; 0 for none. An earlier release without such a port ignores it
+     *     next ones; 0 for none
      * @param variables further settings of the members, as {@code NAME=VALUE}
      */
     public record Settings(
@@ -224,7 +224,6 @@ public final class SynodCluster implements Cluster {
                 Question.numberIn(metrics, "jvm_gc_memory_promoted_bytes_total"));
         counters.put(Counter.FULL_COLLECTIONS,
                 Question.series(metrics, "jvm_gc_pause_seconds_count{action=\"end of major GC\"").sum());
-        // Release 0.2.0 does not have this metric.
         Question.series(metrics, "synod_snapshot_written_bytes_total")
                 .forEach(bytes -> counters.put(Counter.SNAPSHOT_BYTES, bytes));
         return counters;

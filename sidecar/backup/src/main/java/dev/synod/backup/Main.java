@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "synod-backup", subcommands = RestoreCommand.class, synopsisSubcommandLabel = "COMMAND",
         description = "Keep the backups of a cluster in S3 or in a folder, and restore them.")
 public final class Main {
-    /** The operator asks for fields with a variable, because release 0.3.0 would refuse a new flag. */
+    /** With the value "fields", the report has the form that the operator reads. */
     private static final String REPORT_FORMAT = "SYNOD_REPORT_FORMAT";
 
     @Spec CommandSpec spec = CommandSpec.create();

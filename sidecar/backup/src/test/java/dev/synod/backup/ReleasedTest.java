@@ -60,7 +60,7 @@ final class ReleasedTest {
         }
     }
 
-    /** Release 0.10.0 did not encrypt backups with the key of the volumes. */
+    /** Anybody who can write to the store could have put it there. */
     @ParameterizedTest
     @FieldSource("RELEASES")
     void anUnencryptedBackupIsUsedWithAKeyOnlyIfThatIsAllowed(String commit) throws Exception {

@@ -396,7 +396,7 @@ public final class GroupClaim {
         var report = new Report(pod.version().hashCode(), probeSeconds, pod.hasLostReadiness(),
                 shards.isLate(), shards.endedAs(BlockEnd.Returned.class), errors);
         var facts = new ReplicaFacts(standing, obstacle, limit,
-                standing == Standing.COPY ? 0 : times.returnSeconds(), new BitSet(), report);
+                standing == Standing.COPY ? 0 : times.returnSeconds(), report);
         return new ReplicaRecord(isReturning ? settings : settings.withoutPrevious(), state,
                 shards.endedAs(BlockEnd.Failed.class), "", shards.stuck(), facts.encode());
     }

@@ -27,9 +27,6 @@ public final class GroupControl {
 
         /** The shard is not below this number of shards. */
         record NoShard(int shardCount) implements Result {}
-
-        /** A replica would ignore the action, because its sidecar is of release 0.10.0. */
-        record OldReplica(String identity) implements Result {}
     }
 
     private GroupControl() {}
@@ -42,12 +39,6 @@ public final class GroupControl {
         }
         if (shard != null && (shard < 0 || shard >= plan.shards.size())) {
             return new Result.NoShard(plan.shards.size());
-        }
-        for (Replica replica : group.replicas()) {
-            if (action != Action.RESUME && replica.shardCount() != 0 && !replica.isLeaving()
-                    && replica.record().facts().report() == null) {
-                return new Result.OldReplica(replica.identity());
-            }
         }
         var changed = new BitSet();
         for (ShardRow row : shard == null ? plan.shards : List.of(plan.shards.get(shard))) {

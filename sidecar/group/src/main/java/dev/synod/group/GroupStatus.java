@@ -120,8 +120,7 @@ public final class GroupStatus {
         if (shard.isPaused) {
             return ShardState.PAUSED;
         }
-        ReplicaRow ofHolder = holder == null ? null : rows.get(holder.id());
-        if (shard.isCrashing() || ofHolder != null && ofHolder.facts.crashing().get(number)) {
+        if (shard.isCrashing()) {
             return ShardState.CRASHING;
         }
         if (shard.failures > 0 && (holder != null || !shard.isRecovered)
@@ -174,7 +173,7 @@ public final class GroupStatus {
     /** What has happened at a replica of the group. */
     public OfReplica of(Replica replica) {
         ReplicaRow row = replica.shardCount() == shardCount() ? rows.get(replica.id()) : null;
-        if (row == null || !row.followsPlan()) {
+        if (row == null) {
             ReplicaRecord record = replica.record();
             return new OfReplica(record.failed(), new BitSet(), record.error(), hindrance(record.facts()), 0,
                     0, 0);

@@ -119,7 +119,6 @@ final class Outcomes {
             round.setHome(shard, owner);
             round.setHost(shard, null);
         }
-        shard.isWaiting &= owner.followsPlan();
     }
 
     private void ended(ShardRow shard, ReplicaRow replica) {
@@ -207,7 +206,7 @@ final class Outcomes {
     /** The shard works at the last replica, so the first one is to blame if it has failed there. */
     private void doubt(@Nullable ReplicaRow other, ShardRow shard, ReplicaRow replica) {
         if (other == null || other.equals(replica) || !other.failed.get(shard.number) || other.isInDoubt()
-                || !other.followsPlan()) {
+                || other.replica == null) {
             return;
         }
         other.addFault(shard.crashes > 0 ? Fault.CRASHES : Fault.FAILS, Backoffs.CRASHES_MIN,

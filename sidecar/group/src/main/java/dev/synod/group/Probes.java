@@ -45,8 +45,7 @@ final class Probes {
         List<ReplicaRow> ready = round.takers.stream().filter(row -> row.isReady() && !row.awaitsProbe())
                 .toList();
         List<ReplicaRow> pods = round.takers.stream().filter(Probes::isProbed).toList();
-        // A replica of release 0.10.0 gives only one shard for a trial.
-        if (ready.isEmpty() || !ready.stream().allMatch(ReplicaRow::followsPlan)) {
+        if (ready.isEmpty()) {
             pods.forEach(pod -> pod.probed = stillFailing(pod));
             return;
         }

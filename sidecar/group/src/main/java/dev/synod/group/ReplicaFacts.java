@@ -8,26 +8,21 @@ import dev.synod.claim.Standing;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The details of a {@link ReplicaRecord}, as far as the planner needs them.
  *
  * @param limit the number of shards that it can hold while it has an obstacle
  * @param returnSeconds how long its shards wait for its identity when it has gone
- * @param crashing the shards that a replica of release 0.10.0 blames for deaths
- * @param report null for a replica of release 0.10.0 or earlier, which does not follow the plan
  */
 public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int returnSeconds,
-        BitSet crashing, @Nullable Report report) {
+        Report report) {
     static final int ERRORS_MAX = 4;
 
-    /** For a claimant without a record, and for a record without details. */
-    static final ReplicaFacts UNKNOWN =
-            new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0, new BitSet(), null);
+    private static final Report NO_REPORT = new Report(0, 0, false, false, new BitSet(), List.of());
 
-    /** The health with which replicas of release 0.10.0 give it an ordinary share. */
-    private static final int WORKING = 1;
+    /** For a claimant without a record, and for a record without details. */
+    static final ReplicaFacts UNKNOWN = new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0, NO_REPORT);
 
     /** Why it cannot start further blocks. Records store the position of a constant. */
     public enum Obstacle {
@@ -65,16 +60,13 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
     /** The blocks of these shards have failed with this error. */
     public record Failure(BitSet shards, String error) {}
 
-    /**
-     * Replicas of release 0.10.0 read these bytes too, and plan for themselves. So the fields with their
-     * conclusions stay, with neutral values. Later releases may append fields.
-     */
+    /** The constants fill fields that stored records have, but nobody uses. Later releases may append more. */
     Bytes encode() {
         var none = new BitSet();
         var out = new ByteWriter(96);
         out.writeBoolean(true);
         out.writeByte(standing.ordinal());
-        out.writeByte(WORKING);
+        out.writeByte(1); // health
         out.writeByte(obstacle.ordinal());
         out.writeNaturalInt(limit);
         ReplicaRecord.writeShards(out, none); // lent
@@ -84,14 +76,12 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
         out.writeNaturalInt(returnSeconds);
         out.writeByte(0); // absent replicas
         out.writeBoolean(true);
-        ReplicaRecord.writeShards(out, crashing);
+        ReplicaRecord.writeShards(out, none); // crashing
         out.writeByte(0); // reserved shards
         ReplicaRecord.writeShards(out, none); // recovered
         out.writeInt(GroupLock.NO_SHARD); // the shard for a trial
         out.writeBoolean(false); // a crash loop
-        if (report != null) {
-            write(out, report);
-        }
+        write(out, report);
         return Bytes.of(out.toArray());
     }
 
@@ -124,24 +114,22 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
         Obstacle obstacle = constant(in, Obstacle.values());
         int limit = in.readNaturalInt();
         in.readSizedBytes();
-        BitSet crashing = ReplicaRecord.readShards(in, count);
-        if (in.readNaturalInt() < Backoffs.CRASHES_MIN) {
-            crashing.clear();
-        }
+        in.readSizedBytes();
+        in.readNaturalInt();
         in.readLong();
         int returnSeconds = Math.min(in.readNaturalInt(), ReplicaTimes.WAIT_SECONDS_MAX);
         in.readBytes(Integer.BYTES * atMost(in.readByte(), Byte.MAX_VALUE));
         if (in.remaining() > 0) { // release 0.9.0 has stored no more
             in.readBoolean();
-            crashing.or(ReplicaRecord.readShards(in, count));
+            in.readSizedBytes();
             for (int sets = in.readByte() + 1; sets > 0; sets--) {
                 in.readSizedBytes();
             }
             in.readInt();
             in.readBoolean();
         }
-        return new ReplicaFacts(standing, obstacle, limit, returnSeconds, crashing,
-                in.remaining() == 0 ? null : readReport(in, count));
+        return new ReplicaFacts(standing, obstacle, limit, returnSeconds,
+                in.remaining() == 0 ? NO_REPORT : readReport(in, count));
     }
 
     private static Report readReport(ByteReader in, int count) {

@@ -11,11 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a replica publishes about itself, in a key that ends with its session.
  *
- * @param failed the shards whose blocks have failed, until the plan has counted that. A replica of release
- *     0.10.0 keeps them for a minute
- * @param error the last error of a replica of release 0.10.0
+ * @param failed the shards whose blocks have failed, until the plan has counted that
+ * @param error empty, except in records that were stored without a {@link ReplicaFacts.Report}
  * @param stuck the shards whose blocks ignore their signal
- * @param details its {@link ReplicaFacts}. Views pass them on unchanged, for replicas of release 0.10.0
+ * @param details its {@link ReplicaFacts}
  */
 public record ReplicaRecord(GroupSettings settings, ReplicaState state, BitSet failed, String error,
         BitSet stuck, Bytes details) {

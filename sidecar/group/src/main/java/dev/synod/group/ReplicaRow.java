@@ -5,15 +5,12 @@ import dev.synod.group.ReplicaFacts.Failure;
 import dev.synod.group.ReplicaFacts.Obstacle;
 import dev.synod.group.ReplicaFacts.Report;
 import java.util.BitSet;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One replica in a {@link Plan}. Its record ends with its session, so the row keeps what matters later. */
 final class ReplicaRow {
     /** The rank of a replica that takes no shards. */
     static final int NO_RANK = 4;
-
-    private static final Report NO_REPORT = new Report(0, 0, false, false, new BitSet(), List.of());
 
     /** Why a replica is in doubt. Plans store the position of a constant. */
     enum Fault {
@@ -97,13 +94,8 @@ final class ReplicaRow {
         return replica != null && replica.state() == state;
     }
 
-    boolean followsPlan() {
-        return facts.report() != null;
-    }
-
     Report report() {
-        Report report = facts.report();
-        return report == null ? NO_REPORT : report;
+        return facts.report();
     }
 
     boolean isReady() {
@@ -144,7 +136,7 @@ final class ReplicaRow {
     }
 
     boolean hasJustFailed(int shard) {
-        return replica != null && followsPlan() && replica.record().failed().get(shard);
+        return replica != null && replica.record().failed().get(shard);
     }
 
     String errorOf(int shard) {

@@ -99,7 +99,7 @@ final class Starts {
 
     private static boolean canAsk(ReplicaRow row) {
         Replica replica = row.replica;
-        return replica != null && row.followsPlan()
+        return replica != null && row.takesShards()
                 && replica.held().cardinality() + replica.awaited().cardinality() < row.capacity();
     }
 

@@ -40,8 +40,7 @@ final class Trials {
     void begin() {
         round.takers.stream().filter(row -> round.hasPassed(row.dueMillis)).forEach(row -> row.dueMillis = 0);
         List<ReplicaRow> hosts = round.takers.stream()
-                .filter(row -> row.followsPlan() && !row.is(ReplicaState.STARTING) && row.capacity() > 0)
-                .toList();
+                .filter(row -> !row.is(ReplicaState.STARTING) && row.capacity() > 0).toList();
         List<ReplicaRow> onTrial = hosts.stream().filter(Trials::needsTrial).toList();
         List<ShardRow> failing = shards.stream().filter(Trials::needsOtherPlace).toList();
         if (onTrial.isEmpty() && failing.isEmpty()) {

@@ -61,7 +61,7 @@ final class Fleet {
     ReplicaTimes times = ReplicaTimes.DEFAULT;
     boolean isReady = true;
     String version = "";
-    /** False for members of release 0.10.0. */
+    /** False while the leader writes no plan. */
     boolean hasPlanner = true;
     /** The time of day of the planner at the beginning. */
     long originMillis = 1_800_000_000_000L;

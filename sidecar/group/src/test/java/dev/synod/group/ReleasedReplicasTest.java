@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.synod.bytes.Bytes;
 import dev.synod.claim.Standing;
 import dev.synod.group.ReplicaFacts.Obstacle;
+import dev.synod.group.ReplicaFacts.Report;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.BitSet;
@@ -21,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ReleasedReplicasTest {
     private static final String FIRST_WITH_GROUPS = "4c9633d1";
     private static final String FIRST_WITH_DETAILS = "355fc7c7";
-    private static final String LAST_RELEASE = "735b8ddfe";
+    private static final String FIRST_WITH_APPENDIX = "735b8ddfe";
+    private static final String FIRST_WITH_REPORT = "ec92cc28e";
 
     /** Each line is a record in hexadecimal digits. */
     private static List<String> lines(String commit) throws IOException {
@@ -70,22 +72,24 @@ final class ReleasedReplicasTest {
     }
 
     @Test
-    void aReplicaKeepsItsLimitItsCrashingShardsAndItsTimeToReturn() throws IOException {
+    void aReplicaKeepsItsLimitAndItsTimeToReturn() throws IOException {
         assertThat(decode(lines(FIRST_WITH_DETAILS).get(2)).facts())
-                .extracting(ReplicaFacts::limit, it -> shards(it.crashing()), ReplicaFacts::returnSeconds)
-                .containsExactly(7, List.of(1, 9), 3_600);
-        assertThat(shards(decode(lines(LAST_RELEASE).get(3)).facts().crashing())).contains(1, 23);
+                .extracting(ReplicaFacts::limit, ReplicaFacts::returnSeconds).containsExactly(7, 3_600);
     }
 
     @Test
-    void aReplicaOfAnEarlierReleaseIsKnownNotToFollowThePlan() throws IOException {
-        assertThat(lines(LAST_RELEASE)).map(line -> decode(line).facts())
-                .allMatch(facts -> facts.report() == null);
+    void aReplicaKeepsItsReport() throws IOException {
+        ReplicaRecord record = decode(lines(FIRST_WITH_REPORT).getFirst());
+
+        assertThat(record.facts().report())
+                .extracting(Report::version, Report::probeSeconds, it -> shards(it.returned()),
+                        it -> it.errors().getFirst().error())
+                .containsExactly(-2, 40, List.of(3), "e");
+        assertThat(record.facts().encode()).isEqualTo(record.details());
     }
 
-    /** Replicas of release 0.10.0 plan from the details of each other, which a member passes on. */
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS, LAST_RELEASE})
+    @ValueSource(strings = {FIRST_WITH_GROUPS, FIRST_WITH_DETAILS, FIRST_WITH_APPENDIX, FIRST_WITH_REPORT})
     void aRecordIsReadWhole(String commit) throws IOException {
         assertThat(lines(commit)).allSatisfy(
                 line -> assertThat(HexFormat.of().formatHex(decode(line).encode().array())).isEqualTo(line));

@@ -18,7 +18,7 @@ final class ReplicaRecordTest {
             new ReplicaRecord(new GroupSettings(64, 3, Bytes.of(new byte[] {'v'}), bits(1)),
                     ReplicaState.SETTLED, bits(2), "e", bits(4), Bytes.EMPTY);
     private static final ReplicaFacts FACTS = new ReplicaFacts(Standing.ON_TRIAL, Obstacle.NO_WATCH, 5, 9,
-            new BitSet(), new Report(-2, 40, true, false, bits(8), List.of(new Failure(bits(2), "e"))));
+            new Report(-2, 40, true, false, bits(8), List.of(new Failure(bits(2), "e"))));
 
     private static BitSet bits(long mask) {
         return BitSet.valueOf(new long[] {mask});
@@ -61,7 +61,7 @@ final class ReplicaRecordTest {
         all.set(0, GroupSettings.SHARDS_MAX);
         var settings = new GroupSettings(GroupSettings.SHARDS_MAX, 1,
                 Bytes.of(new byte[GroupSettings.VALUE_BYTES_MAX]), all);
-        var facts = new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0, new BitSet(),
+        var facts = new ReplicaFacts(Standing.READY, Obstacle.NONE, 0, 0,
                 new Report(1, 1, false, false, all, List.of()));
 
         assertThat(new ReplicaRecord(settings, ReplicaState.NEW, all, "", all, facts.encode()).fits())

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A leader whose state is below the {@linkplain Level#FLOOR floor} raises it before it proposes any
  *   command. Every accepted release supports that level, so the leader needs only the reports of a quorum,
  *   and old volumes start although one is lost. Without these reports it could stop most members for good.
- *   <li>Below the floor, a follower serves only if its leader supports the floor. So a cluster whose level
- *   was held back rolls to this release, and a member beside peers without that level is not ready.
+ *   <li>Below the floor, a follower serves only if its leader supports the floor. So a member beside peers
+ *   without that level is not ready.
  *   <li>The leader proposes a level above the floor once every configured member has supported it without
  *   interruption for a configured time. Until then the cluster can be downgraded to the previous release.
  *   <li>The leader also proposes the size of the state: the smallest that any member has memory for. While a

@@ -30,7 +30,7 @@ import dev.synod.state.Limits;
  *     never passes without one
  * @param silenceNanos the time after which a watch without a confirmed bookmark ends; default 3 s
  * @param levelMin the lowest level of shared formats at which it serves as the leader; less than
- *     {@link Level#FLOOR} in tests, for a member of release 0.10
+ *     {@link Level#FLOOR} in tests, for a member that writes a log at an old level
  * @param levelMax the highest level that it supports; other than {@link Level#KNOWN} in tests, for a member
  *     of another release
  * @param levelAfterNanos how long all members must support a higher level before it is decided; default 10

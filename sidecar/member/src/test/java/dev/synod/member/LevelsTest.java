@@ -25,7 +25,7 @@ final class LevelsTest {
     private static final long AFTER_MILLIS = 30_000;
     private static final long NEVER = Long.MAX_VALUE;
     private static final int NEXT = Level.FLOOR + 1;
-    /** Release 0.10 with a level that is held back. */
+    /** Writes volumes at old levels, as earlier releases have. */
     private static final MemberOptions HELD_BACK =
             MemberOptions.DEFAULT.knowing(Level.FIRST, Level.FLOOR, NEVER, Limits.STATE_BYTES_MAX);
     private static final MemberOptions TOO_OLD =
@@ -45,7 +45,7 @@ final class LevelsTest {
         return cluster.nodes.values().stream().allMatch(node -> holds.test(node.member.state()));
     }
 
-    /** A cluster of release 0.10 that has stored a value at this level. */
+    /** A cluster that has stored a value at this level. */
     private Cluster heldAt(int level) {
         Cluster cluster = new Cluster(3, HELD_BACK);
         cluster.leader();

@@ -61,7 +61,7 @@ final class GreedyAgentsTest {
         return channels.getLast();
     }
 
-    /** An agent of release 0.10.0 then makes each call separately. */
+    /** The limits of the peer port count single calls. */
     @Test
     void aStreamOfCallsIsRefused() {
         var responses = new Received<ExchangeCallsResponse>();

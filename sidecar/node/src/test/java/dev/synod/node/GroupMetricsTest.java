@@ -5,10 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.bytes.ByteWriter;
 import dev.synod.bytes.Bytes;
-import dev.synod.claim.Standing;
+import dev.synod.group.Planner;
 import dev.synod.group.Replica;
 import dev.synod.group.ReplicaState;
 import dev.synod.member.Answer;
+import dev.synod.member.Consistency;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
@@ -57,26 +58,22 @@ final class GroupMetricsTest {
         return session;
     }
 
-    /** Stores a group of eight shards, whose replica of release 0.10.0 blames shard 5 for two deaths. */
+    /** Stores a group of eight shards, whose earlier replicas have died after they started shard 5. */
     static void storeCrashing(Node member) {
-        long session = store(member, 1, "shop/orders", 8, 0);
-        var out = new ByteWriter(64);
-        out.writeBytes(record(8, 0));
-        out.writeBoolean(true);
-        IntStream.of(Standing.READY.ordinal(), 1, 0).forEach(out::writeByte); // working, without an obstacle
-        out.writeNaturalInt(0);
-        out.writeSizedBytes(Bytes.EMPTY);
-        out.writeSizedBytes(Bytes.of(new byte[] {1 << 5}));
-        out.writeNaturalInt(2);
-        out.writeLong(0);
-        out.writeNaturalInt(0);
-        out.writeByte(0);
-        reply(member, Command.Commit.of(Request.unremembered(session),
-                new Operation.Put(
-                        GroupNames.stored("shop/orders", GroupNames.REPLICA + Replica.id(session, "1")),
-                        Bytes.of(out.toArray()), session)));
-        reply(member, new Command.AcquireLock(Request.unremembered(session),
-                "shop/_synod-group/orders/shard-8-5", "1", LockMode.EXCLUSIVE, 1, true));
+        for (int deaths = 0; deaths < 2; deaths++) {
+            long session = store(member, 1, "shop/orders", 8, 0);
+            reply(member, new Command.AcquireLock(Request.unremembered(session),
+                    "shop/_synod-group/orders/shard-8-5", "1", LockMode.EXCLUSIVE, 1, true));
+            awaitPlan(member, "shop/orders");
+            reply(member, new Command.CloseSession(session));
+            awaitPlan(member, "shop/orders");
+        }
+        store(member, 1, "shop/orders", 8, 0);
+    }
+
+    private static void awaitPlan(Node member, String group) {
+        soon(() -> assertThat(member.coordinator().read(Consistency.linearizable(), Cluster.PATIENCE,
+                state -> Planner.plan(state, group, System.currentTimeMillis())).join().write()).isNull());
     }
 
     private static List<String> seriesWith(Node member, String text) {

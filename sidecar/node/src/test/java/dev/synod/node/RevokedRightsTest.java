@@ -420,7 +420,6 @@ final class RevokedRightsTest {
         assertThat(lock("kept/a").getHoldersCount()).isOne();
     }
 
-    /** Clients and agents of release 0.10.0 ignore the notice too. */
     @Test
     void aClientThatIgnoresTheNoticeLosesItsLockOnlyAfterItsGuarantee() throws Exception {
         var holder = new StubbornHolder(session(web, 5));

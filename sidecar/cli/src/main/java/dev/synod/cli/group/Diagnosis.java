@@ -63,7 +63,7 @@ record Diagnosis(List<GroupReplica> replicas, String cause, String nextStep) {
         return set.getShardsList().stream().filter(recovered::contains).toList();
     }
 
-    /** What the plan says about shards of a set. It says nothing about replicas of release 0.10.0. */
+    /** What the plan says about shards of a set, as far as the answer had room for it. */
     private static List<ShardDetail> details(Group group, ShardSet set) {
         Set<Integer> shards = Set.copyOf(set.getShardsList());
         return group.getShardDetailsList().stream()

@@ -25,8 +25,6 @@ final class PodSource implements OverviewSource, AutoCloseable {
     private final Sidecars sidecars;
     private final String prefix;
     private Kubectl.@Nullable Run feed;
-    /** Whether the last answer of the feed has shown that it applies selections. */
-    private boolean selects;
     private String pod = "";
     private String avoided = "";
     private long confirmedAtNanos;
@@ -70,7 +68,6 @@ final class PodSource implements OverviewSource, AutoCloseable {
         List<CommandException> failures = new ArrayList<>();
         for (String candidate : sidecars.candidates(avoided)) {
             pod = candidate;
-            selects = false;
             confirmedAtNanos = System.nanoTime();
             feed = sidecars.kubectl().run("exec", "--stdin", pod, "--container=" + Cluster.SIDECAR, "--",
                     "synodctl", FeedCommand.NAME, "--prefix=" + prefix);
@@ -88,13 +85,7 @@ final class PodSource implements OverviewSource, AutoCloseable {
     }
 
     private GetOverviewResponse next(Kubectl.Run running, OverviewSelection selection) {
-        String request = FeedCommand.encoded(selection);
-        boolean isSent = selects || request.isEmpty();
-        GetOverviewResponse overview = FeedCommand.decoded(running.nextLine(isSent ? request : ""));
-        selects = overview.hasSelection();
-        if (selects && !isSent) {
-            return next(running, selection);
-        }
+        GetOverviewResponse overview = FeedCommand.decoded(running.nextLine(FeedCommand.encoded(selection)));
         if (overview.getConfirmed()) {
             confirmedAtNanos = System.nanoTime();
         } else if (System.nanoTime() - confirmedAtNanos > UNCONFIRMED_MAX.toNanos()) {

@@ -94,10 +94,7 @@ public final class FeedCommand implements Callable<Integer> {
         }
     }
 
-    /**
-     * The line that asks for a selection. Send it only after an answer that has a selection, because release
-     * 0.10.0 answers each byte.
-     */
+    /** The line that asks for a selection. */
     public static String encoded(OverviewSelection selection) {
         return Base64.getEncoder().encodeToString(selection.toByteArray());
     }

@@ -12,7 +12,7 @@ import io.grpc.StatusRuntimeException;
 /** Reads overviews of one cluster, on one thread at a time. */
 public interface OverviewSource {
     /**
-     * Reads the current overview. It has no selection if the sidecar is too old to apply one.
+     * Reads the current overview.
      *
      * @throws CommandException if there is none; a later call may succeed
      */

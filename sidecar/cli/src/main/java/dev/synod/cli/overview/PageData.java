@@ -69,11 +69,6 @@ final class PageData {
 
     private Tree read(OverviewSelection selection) {
         GetOverviewResponse overview = source.read(selection);
-        if (!overview.hasSelection()
-                && selection.getSubjectCase() != OverviewSelection.SubjectCase.SUBJECT_NOT_SET) {
-            throw new CommandException(ExitStatus.UNAVAILABLE,
-                    "the sidecar is too old to filter or to show one item; upgrade the members and agents");
-        }
         Instant time = overview.hasTime()
                 ? Instant.ofEpochSecond(overview.getTime().getSeconds(), overview.getTime().getNanos())
                 : Instant.now();

@@ -11,8 +11,6 @@ import dev.synod.cli.command.Notices;
 import dev.synod.cli.command.RepeatCommand;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
 import dev.synod.coordination.v1.StuckWork;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
@@ -43,15 +41,7 @@ public record StuckViews(String program, String options) {
     public static List<StuckWork> read(SidecarConnection sidecar, String namespace, String prefix,
             Predicate<StuckWork> wanted) {
         var request = ListStuckWorkRequest.newBuilder().setNamespace(namespace).setPrefix(prefix).build();
-        try {
-            return sidecar.overview().listStuckWork(request).getStuckWorkList().stream().filter(wanted)
-                    .toList();
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-            return List.of(); // a sidecar of release 0.10.0, which accepts no reports either
-        }
+        return sidecar.overview().listStuckWork(request).getStuckWorkList().stream().filter(wanted).toList();
     }
 
     /** A paragraph for the end of the details of one name; empty without stuck work. */

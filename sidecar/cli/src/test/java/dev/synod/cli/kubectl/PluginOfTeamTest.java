@@ -58,7 +58,7 @@ final class PluginOfTeamTest {
                 PosixFilePermissions.fromString("rwx------"));
         write("platform", "echo 'Error from server (Forbidden): no' >&2; exit 1");
         write("bindings", BINDING);
-        var overview = GetOverviewResponse.newBuilder().setConfirmed(true).setGroupsSupported(true);
+        var overview = GetOverviewResponse.newBuilder().setConfirmed(true);
         overview.addLocksBuilder().setName("bills/export").setHolderCount(1).addHoldersBuilder();
         write("overview", Base64.getEncoder().encodeToString(overview.build().toByteArray()) + "\n");
         pods(pod("web-1", "shared", "256Mi"));
@@ -124,22 +124,18 @@ final class PluginOfTeamTest {
     }
 
     @Test
-    void aPodGetsAFilterOnlyAfterItHasShownThatItKnowsFilters() throws IOException {
+    void aPodGetsTheFilterWithEachRequest() throws IOException {
         var filter = OverviewSelection.newBuilder().setFilter("export").build();
         Sidecars agents = CommandLine.populateCommand(new ClusterOptions(), "--namespace=billing",
                 "--kubectl=" + folder.resolve("kubectl")).select().sidecars();
 
-        for (var answer : List.of(GetOverviewResponse.newBuilder().setRevision(1),
-                GetOverviewResponse.newBuilder().setSelection(filter))) {
-            write("overview", Base64.getEncoder().encodeToString(answer.build().toByteArray()) + "\n");
-            try (PodSource source = new PodSource(agents, "")) {
-                source.read(filter);
-                source.read(filter);
-            }
+        try (PodSource source = new PodSource(agents, "")) {
+            source.read(filter);
+            source.read(filter);
         }
 
         String sent = "[" + FeedCommand.encoded(filter) + "]";
-        assertThat(Files.readAllLines(folder.resolve("lines"))).containsExactly("[]", "[]", "[]", sent, sent);
+        assertThat(Files.readAllLines(folder.resolve("lines"))).containsExactly(sent, sent);
     }
 
     @Test

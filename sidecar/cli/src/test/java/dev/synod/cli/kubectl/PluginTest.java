@@ -107,7 +107,7 @@ final class PluginTest {
         job.addRunsBuilder().setOutcome(JobOutcome.JOB_OUTCOME_LOST).setIdentity(hostile.getIdentity())
                 .getPlannedBuilder().setSeconds(3_600);
         job.addRunsBuilder().setOutcomeValue(99).setIdentity("web-1").getDurationBuilder().setSeconds(4);
-        var group = overview.setGroupsSupported(true).addGroupsBuilder().setName("team/orders").setShards(8);
+        var group = overview.addGroupsBuilder().setName("team/orders").setShards(8);
         group.addReplicasBuilder().setIdentity(hostile.getIdentity()).setShardCount(8).addShards(0)
                 .addShards(1);
         group.addExceptionsBuilder().setState(ShardState.SHARD_STATE_UNCLAIMED).addShards(7);

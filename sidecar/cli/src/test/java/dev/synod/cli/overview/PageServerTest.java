@@ -112,12 +112,6 @@ final class PageServerTest {
     }
 
     @Test
-    void aSidecarThatIgnoresTheFilterIsReportedInsteadOfItsLists() throws IOException {
-        assertThat(ask(ORDERS, "GET /overview.json?filter=a HTTP/1.1;Host: localhost"))
-                .contains("too old to filter").doesNotContain("orders");
-    }
-
-    @Test
     void aStateThatIsOlderThanTheConfirmedOneHasNoTimeOfConfirmation() {
         var answer = GetOverviewResponse.newBuilder().setRevision(9).setConfirmed(true)
                 .setTime(Timestamp.newBuilder().setSeconds(7));

@@ -371,7 +371,6 @@ final class TreeClientsTest {
         assertThat(commands).as("16 at once, and one for all that had to wait").isEqualTo(17);
     }
 
-    /** That is possible during a rollout, while a member of release 0.10 leads. */
     @Test
     void aClientThatWritesAtALevelWithoutATreeIsDisconnected() {
         var old = new Cluster(1,

@@ -43,7 +43,7 @@ public record PodFiles(boolean isCopy, String handover, boolean isReady, boolean
         return version.toString();
     }
 
-    /** Pods without a gate and manifests of earlier releases lack some files. */
+    /** Pods without a gate, and manifests that people have written, lack some files. */
     private static String optional(Path file) throws IOException {
         return Files.exists(file) ? Files.readString(file) : "";
     }

@@ -147,8 +147,7 @@ public final class Probes {
                     ? CompletableFuture.completedFuture(Work.PASSED)
                     : requests.put(() -> CompletableFuture.completedFuture(route.ask(uri)));
         }
-        // The startup probe of injected agents. Earlier releases ignore the query, and answer if they are
-        // ready; their /healthz/started does not wait for a member.
+        // The startup probe of injected agents.
         return switch (uri.equals("/healthz/ready?or=started") ? "/healthz/started" : path) {
             // The result does not depend on other members.
             case "/healthz/live" -> pulse.missed() < LIVE_BEATS

@@ -100,7 +100,7 @@ public final class GroupMessages {
                 .setShardCount(settings.shardCount()).setMaxShards(settings.maxShards())
                 .setError(row.error()).setUsesShardCount(replica.usesCount())
                 .setJoinRevision(replica.joinRevision()).setObstacle(row.hindrance())
-                .setDetails(ByteString.copyFrom(record.details().array())).setCrashes(row.crashes());
+                .setCrashes(row.crashes());
         if (row.backoffMillis() != 0) {
             message.setCrashBackoff(Durations.fromMillis(row.backoffMillis()));
         }

@@ -230,7 +230,6 @@ class AgentMovesTest {
         assertThat(asked.next().getFencingToken()).isEqualTo(6);
     }
 
-    /** A member of release 0.10.0 does not say that itself. */
     @Test
     void aCampaignThatAStoppingMemberEndsMayHaveBeenApplied() {
         first.becomeReady();

@@ -216,8 +216,8 @@ final class GroupPods {
         }
         GroupStatus status = stored.status();
         for (Replica replica : stored.replicas()) {
-            if (replica.record().facts().report() == null || replica.state() != ReplicaState.SETTLED
-                    || !replica.record().stuck().isEmpty() || !replica.awaited().isEmpty()) {
+            if (replica.state() != ReplicaState.SETTLED || !replica.record().stuck().isEmpty()
+                    || !replica.awaited().isEmpty()) {
                 return "a replica is shown as " + replica;
             }
         }

@@ -8,7 +8,7 @@ import java.util.UUID;
 
 /** The releases that a simulated member can run. All are the current code, with other levels. */
 public enum Release {
-    /** Release 0.10 with a level that is held back: as the leader, it serves at level 1. */
+    /** Writes a log as the earliest releases have: as the leader, it serves at level 1. */
     PREVIOUS(Level.FIRST, Level.FLOOR),
     /** This build, held at the floor. */
     CURRENT(Level.FLOOR, Level.FLOOR),

@@ -153,13 +153,10 @@ final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
                     throw WorkErrors.groupNotFound(name, Namespace.of(group.name()).name());
             case Result.NoPlan _ -> throw WorkErrors.groupRefuses(name, group.status().shardCount() == 0
                     ? "it has no shards"
-                    : "it has no plan yet; try again, and if this lasts, finish the upgrade of the members");
+                    : "it has no plan yet; try again");
             case Result.NoShard(int count) -> throw Errors.invalid(ErrorReason.ERROR_REASON_ARGUMENT_INVALID,
                     List.of(Errors.violation("shard",
                             "shard is %s; allowed: 0 to %s".formatted(request.getShard(), count - 1))));
-            case Result.OldReplica(String identity) -> throw WorkErrors.groupRefuses(name, """
-                    the replica %s would ignore that, because its sidecar is of release 0.10.0; restart its \
-                    pod""".formatted(identity));
         };
     }
 

@@ -164,8 +164,7 @@ final class Overview {
         if (!search.selects()) {
             groups.sort(Comparator.comparing(Group::getName));
         }
-        view.addAllGroups(groups).setMoreGroups(view.getMoreGroups() || names.size() > ITEMS_MAX)
-                .setGroupsSupported(true);
+        view.addAllGroups(groups).setMoreGroups(view.getMoreGroups() || names.size() > ITEMS_MAX);
     }
 
     private void addStuckWork(GetOverviewResponse.Builder view) {

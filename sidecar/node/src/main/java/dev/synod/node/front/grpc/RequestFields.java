@@ -222,10 +222,7 @@ final class RequestFields {
         return range(namespace, field, range);
     }
 
-    /**
-     * A lower bound with a scope needs an upper bound. A member of release 0.10.0 would take the range from
-     * there to the end for nearly all keys of the client's own namespace, and might delete them.
-     */
+    /** A range lies in one namespace, so both bounds must name the same one. */
     private KeyRange bounds(Namespace own, String field, dev.synod.coordination.v1.KeyRange.Bounds bounds) {
         if (!ScopedNames.scope(bounds.getFrom()).equals(ScopedNames.scope(bounds.getEnd()))) {
             invalid(field, """

@@ -141,7 +141,7 @@ final class TroubleFindings {
         }
     }
 
-    /** The plan does not count the failures at replicas of release 0.10.0. */
+    /** The details lack a failure that the plan has not counted yet, or for which they have no room. */
     private void failing(Group group) {
         Predicate<GroupReplica> isCause =
                 replica -> replica.getFailedShardsCount() > replica.getRecoveredShardsCount();

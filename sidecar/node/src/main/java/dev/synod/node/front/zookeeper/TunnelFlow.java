@@ -1,6 +1,5 @@
 package dev.synod.node.front.zookeeper;
 
-import io.grpc.Metadata;
 
 /**
  * The flow control of one end of a tunnel between an agent and a member. That of HTTP/2 is not enough: it
@@ -22,9 +21,6 @@ public final class TunnelFlow {
     /** One tunnel gets at most this part of what is free in the pool. */
     private static final int POOL_PART = 8;
 
-    private static final Metadata.Key<String> CREDIT =
-            Metadata.Key.of("synod-tunnel-credit", Metadata.ASCII_STRING_MARSHALLER);
-
     /** The memory that all tunnels of a process share for large transfers. */
     public static final class Pool {
         private long freeBytes = POOL_BYTES;
@@ -43,13 +39,6 @@ public final class TunnelFlow {
     /** Starts the flow control of a tunnel. */
     public TunnelFlow(Pool pool) {
         this.pool = pool;
-    }
-
-    /** The headers that this end sends. Without them, an end of release 0.10.0 would grant no credit. */
-    public static Metadata headers() {
-        var headers = new Metadata();
-        headers.put(CREDIT, "yes");
-        return headers;
     }
 
     /** The number of bytes that the next message may have. */

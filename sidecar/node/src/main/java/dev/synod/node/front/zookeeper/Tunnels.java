@@ -129,7 +129,7 @@ final class Tunnels {
             ClientCall<TunnelRequest, TunnelResponse> begun =
                     member.tunnels(client).newCall(TunnelServiceGrpc.getTunnelMethod(), CallOptions.DEFAULT);
             call = begun;
-            begun.start(new Answers(), TunnelFlow.headers());
+            begun.start(new Answers(), new Metadata());
             receive();
         }
 

@@ -15,6 +15,7 @@ import dev.synod.node.socket.SpareBuffers;
 import dev.synod.state.tree.AuthId;
 import dev.synod.transport.v1.TunnelServiceGrpc;
 import io.grpc.Grpc;
+import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
@@ -154,7 +155,7 @@ public final class ZooKeeperPort {
                     SocketAddress agent = Objects.requireNonNull(
                             call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR),
                             "the peer port uses TCP");
-                    call.sendHeaders(TunnelFlow.headers());
+                    call.sendHeaders(new Metadata());
                     var channel = new TunnelChannel(call, agent, new TunnelFlow(pool));
                     loop.register(channel);
                     enter(channel, hostOf(agent), Callers.ofPeer(call.getAttributes()));
