@@ -102,7 +102,7 @@ func (tx *Tx) commit(ctx context.Context, only conditions) error {
 			return errOutdated
 		}
 	}
-	t := Transaction{When: tx.conditions()}
+	var t Transaction
 	for _, key := range slices.Sorted(maps.Keys(tx.written)) {
 		if data := tx.written[key]; data == nil {
 			t.Then = append(t.Then, OpDelete(key))
@@ -112,11 +112,24 @@ func (tx *Tx) commit(ctx context.Context, only conditions) error {
 	}
 	ctx, cancel := u.limited(ctx)
 	defer cancel()
-	result, err := u.client.commit(ctx, t, only)
-	if err == nil && !result.Succeeded {
-		return conflict{mismatch()}
+	for commits := 1; ; commits++ {
+		t.When = tx.conditions()
+		if result, err := u.client.commit(ctx, t, only); err != nil || result.Succeeded {
+			return err
+		}
+		if len(tx.listed) == 0 || commits == commitsMax {
+			return conflict{mismatch()}
+		}
+		// A commit cannot compare a prefix with a compacted revision, but a check can.
+		answer, err := u.client.check(ctx, t.When, nil)
+		if err != nil {
+			return err
+		}
+		if !answer.Succeeded {
+			return conflict{mismatch()}
+		}
+		tx.revision = answer.Revision
 	}
-	return err
 }
 
 func mismatch() *Error {

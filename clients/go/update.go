@@ -16,6 +16,9 @@ const (
 	updatePauseMax = 250 * time.Millisecond
 )
 
+// commitsMax is how often the writes of one attempt are sent, if compaction keeps overtaking them.
+const commitsMax = 8
+
 // Update stores the result of change for the value of a key, and returns it. If the key does not exist, change gets
 // the zero Value. An error of change ends the call. So does a result of nil; an empty value is []byte{}. It is an
 // error to call Update or [Client.Transact] of the same client in change.

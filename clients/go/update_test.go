@@ -105,7 +105,7 @@ func testUpdates(t *testing.T, sidecar *synodtest.Sidecar) {
 			a := must(tx.Get("a"))
 			if len(seen) == 0 {
 				revision := must(c.Commit(ctx, synod.Transaction{
-					Then: []synod.Operation{synod.OpPut("a", data), synod.OpPut("b", nil)}})).Revision
+					Then: []synod.Operation{synod.OpPut("a", data), synod.OpPut("b", nil), synod.OpPut("c", nil)}})).Revision
 				equal(t, must(tx.Get("b")) == nil, true)
 				_ = must(http.Post("http://"+sidecar.HTTPEndpoint+"/v1/ValueService/CompactHistory", "application/json",
 					strings.NewReader(fmt.Sprintf(`{"keepFromRevision":%d}`, revision)))).Body.Close()
@@ -115,6 +115,19 @@ func testUpdates(t *testing.T, sidecar *synodtest.Sidecar) {
 			return nil
 		}), nil)
 		equal(t, fmt.Sprint(seen), "[false datatrue]")
+	})
+
+	t.Run("a compaction alone is no conflict", func(t *testing.T) {
+		c, runs := client(t), 0
+		is(t, c.Transact(ctx, func(tx *synod.Tx) error {
+			runs++
+			must(tx.List("seats/"))
+			_ = must(http.Post("http://"+sidecar.HTTPEndpoint+"/v1/ValueService/CompactHistory", "application/json",
+				strings.NewReader(fmt.Sprintf(`{"keepFromRevision":%d}`, must(c.Put(ctx, "other", data)))))).Body.Close()
+			must(tx.Get("price"))
+			return tx.Put("seats/1", data)
+		}), nil)
+		equal(t, runs, 1)
 	})
 
 	t.Run("a panic counts only if the function has read the current value", func(t *testing.T) {

@@ -11,6 +11,8 @@ import { Turn } from "./turns.js";
 /** The range of the longest pause between two attempts. */
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 250;
+/** How often the writes of one attempt are sent, if compaction keeps overtaking them. */
+const COMMITS_MAX = 8;
 
 /** The certain reason for which an attempt has stored nothing. Only this starts the next one, and no error of the program. */
 export class Conflict {
@@ -117,6 +119,21 @@ export class Attempts {
       if (isOutage(error)) throw error;
       return false;
     }
+  }
+
+  /**
+   * Resolves to whether the writes were stored. A commit cannot compare a prefix with a compacted revision, but a check can.
+   * @param {object[]} compares
+   * @param {(compares: object[]) => Promise<{ succeeded: boolean }>} send
+   */
+  async commit(compares, send) {
+    for (let commits = 1; !(await this.turn.during(send(compares))).succeeded; commits++) {
+      if (commits === COMMITS_MAX || !compares.some((each) => "prefixUnchangedSince" in each)) return false;
+      const { succeeded, revision } = await this.#call("CheckValues", { compares });
+      if (!succeeded) return false;
+      compares = compares.map((each) => ("prefixUnchangedSince" in each ? { ...each, prefixUnchangedSince: revision } : each));
+    }
+    return true;
   }
 
   /**

@@ -246,11 +246,11 @@ export class Values {
       if (result instanceof Conflict) return result;
       const { compares, operations } = attempt;
       if (!operations.length && !fencing.forRequest().length) return (await attempts.confirm(compares)) ? result : OUTDATED;
-      const request = { compares, success: operations.map(toOperation) };
+      const success = operations.map(toOperation);
       const isInTurn = await attempts.claim(attempt.keys);
       attempt.checkCalls();
       if (!isInTurn) return OUTDATED;
-      const { succeeded } = await attempts.turn.during(this.#write("Commit", request, fencing));
+      const succeeded = await attempts.commit(compares, (now) => this.#write("Commit", { compares: now, success }, fencing));
       const message = "Others always changed the keys of the transaction first, so it has stored nothing. Try again, or raise timeoutMs.";
       return succeeded ? result : new Conflict(new SynodError(message, "REVISION_MISMATCH"));
     });

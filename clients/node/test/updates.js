@@ -33,6 +33,18 @@ test("all reads of an attempt have one revision, also after a compaction", async
   assert.equal(await read("c"), "3");
 });
 
+test("a compaction alone is no conflict", async () => {
+  let runs = 0;
+  await synod.transact(async (tx) => {
+    runs++;
+    await tx.list("seats/");
+    await call("ValueService/CompactHistory", { keepFromRevision: `${await synod.put("other", "1")}` });
+    await tx.get("price");
+    tx.put("seats/1", "mine");
+  });
+  assert.deepEqual([runs, await read("seats/1")], [1, "mine"]);
+});
+
 test("a transaction stores nothing after a failure, even an ignored one, or a forgotten await", async () => {
   let escaped;
   for (const [work, expected] of [

@@ -166,6 +166,19 @@ def test_a_transaction_starts_again_after_a_compaction(synod):
     assert attempts == [b"0", b"1"]
 
 
+def test_a_compaction_alone_is_no_conflict(synod):
+    runs = []
+
+    def book(tx):
+        runs.append(tx.list_values("seats/"))
+        synod._call("ValueService/CompactHistory", {"keepFromRevision": synod.put("other", "1")})
+        tx.get("price")
+        tx.put("seats/1", "mine")
+
+    synod.transact(book)
+    assert (runs, synod.get("seats/1").data) == ([{}], b"mine")
+
+
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
 def test_a_faulty_function_stores_nothing(synod):
     def ignores_an_error(tx):

@@ -26,6 +26,8 @@ from ._watch import Value, to_value
 Update = Callable[[bytes | None], bytes | str]
 # The range of the longest pause between two attempts.
 _PAUSE_SECONDS_MIN, _PAUSE_SECONDS_MAX = 0.01, 0.25
+# How often the writes of one attempt are sent, if compaction keeps overtaking them.
+_COMMITS_MAX = 8
 _random = random.SystemRandom()  # leaves the sequence of the application alone
 
 
@@ -167,6 +169,11 @@ class _Attempts:
             if is_temporary(error):
                 raise
         raise _Outdated
+
+    async def unchanged_at(self, compares: list[Message]) -> int:
+        """Returns a recent revision at which the compares are true, or 0."""
+        answer = await self._call("ValueService/CheckValues", {"compares": compares}, writes=False)
+        return int(answer["revision"]) if answer["succeeded"] else 0
 
     async def write(self, method: str, request: Message) -> Message:
         request = request | self._fences.message(self.caller.namespace)
@@ -360,7 +367,15 @@ class _Writes(ProcessBound):
     async def _commit(self) -> None:
         await self._attempts.claim(frozenset([*self._read, *(f"{prefix}*" for prefix in self._listed)]))
         success = [operation._message for _, operation in self._written.values()]
-        await self._attempts.write("ValueService/Commit", {"compares": self._compares(), "success": success})
+        for left in reversed(range(_COMMITS_MAX)):
+            try:
+                await self._attempts.write("ValueService/Commit", {"compares": self._compares(), "success": success})
+                return
+            except _Again:
+                # A commit cannot compare a prefix with a compacted revision, but a check can.
+                self._revision = await self._attempts.unchanged_at(self._compares()) if self._listed and left else 0
+                if not self._revision:
+                    raise
 
 
 class Transaction(_Writes):

@@ -19,6 +19,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,17 +28,21 @@ import org.jspecify.annotations.Nullable;
  * ended; later calls throw an {@link IllegalStateException}.
  */
 public final class Transaction {
+    /** How often the writes of one attempt are sent, if compaction keeps overtaking them. */
+    private static final int COMMITS_MAX = 8;
+
     private final String namespace;
     private final Update update;
     /** Held during each call, so that only one read can be the first. */
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<String, GetValueResponse> reads = new HashMap<>();
     private final Map<String, Optional<Value>> writes = new LinkedHashMap<>();
-    /** True if nothing that was read has changed. */
-    private final List<Condition> unchanged = new CopyOnWriteArrayList<>();
+    /** True if no key that was read has changed. */
+    private final List<Condition> unchangedKeys = new CopyOnWriteArrayList<>();
+    private final List<String> listed = new CopyOnWriteArrayList<>();
     private final Set<String> turnKeys = new HashSet<>();
     /** The revision of the first read. */
-    private long revision;
+    private volatile long revision;
     private volatile @Nullable RuntimeException failure;
     private volatile boolean isOver;
 
@@ -70,7 +75,7 @@ public final class Transaction {
             Listing listing = update.list(Objects.requireNonNull(prefix, "the prefix is null"), revision);
             revision = listing.revision();
             if (turnKeys.add(prefix + "*")) {
-                unchanged.add(Condition.unchangedSince(prefix, revision));
+                listed.add(prefix);
             }
             SortedMap<String, Value> values = new TreeMap<>();
             listing.values().forEach(each -> values.put(each.key(), each.value()));
@@ -93,9 +98,9 @@ public final class Transaction {
         call(key, () -> write(key, Optional.empty()));
     }
 
-    /** Runs the function, and commits its writes. {@code commit} has the fences, if there are any. */
+    /** Runs the function, and commits its writes. Each commit has the fences, if there are any. */
     <R extends @Nullable Object> R attempt(
-            Function<Transaction, R> function, Commit commit, boolean isFenced) {
+            Function<Transaction, R> function, Supplier<Commit> commits, boolean isFenced) {
         R result;
         try {
             result = apply(function);
@@ -105,24 +110,39 @@ public final class Transaction {
                 throw new Update.Conflict(known);
             }
             if (!Update.isOutage(failure)) {
-                update.confirm(unchanged);
+                update.confirm(unchanged());
             }
             throw thrown;
         }
         if (writes.isEmpty() && !isFenced) {
-            update.confirm(unchanged);
+            update.confirm(unchanged());
             return result;
         }
-        unchanged.forEach(commit::when);
-        writes.forEach((key, value) -> commit.then(
-                value.isPresent() ? Operation.put(key, value.get()) : Operation.delete(KeyRange.key(key))));
         update.claim(turnKeys);
-        if (!update.call(commit::run).succeeded()) {
-            throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
-                    ErrorReason.ERROR_REASON_REVISION_MISMATCH,
-                    "other writes have changed a key of each attempt; nothing was stored"));
+        for (int sent = 1; !store(commits.get()); sent++) {
+            // A commit cannot compare a prefix with a compacted revision, but a check can.
+            var checked = listed.isEmpty() || sent == COMMITS_MAX ? null : update.check(unchanged());
+            if (checked == null || !checked.getSucceeded()) {
+                throw new Update.Conflict(new CoordinationException(Status.Code.ABORTED,
+                        ErrorReason.ERROR_REASON_REVISION_MISMATCH,
+                        "other writes have changed a key of each attempt; nothing was stored"));
+            }
+            revision = checked.getRevision();
         }
         return result;
+    }
+
+    private boolean store(Commit commit) {
+        unchanged().forEach(commit::when);
+        writes.forEach((key, value) -> commit.then(
+                value.isPresent() ? Operation.put(key, value.get()) : Operation.delete(KeyRange.key(key))));
+        return update.call(commit::run).succeeded();
+    }
+
+    /** True if nothing that was read or listed has changed. */
+    private List<Condition> unchanged() {
+        return Stream.concat(listed.stream().map(prefix -> Condition.unchangedSince(prefix, revision)),
+                unchangedKeys.stream()).toList();
     }
 
     private <R extends @Nullable Object> R apply(Function<Transaction, R> function) {
@@ -178,7 +198,7 @@ public final class Transaction {
         revision = found.getRevision();
         reads.put(key, found);
         turnKeys.add(key);
-        unchanged.add(Condition.modRevision(key, Condition.Is.EQUAL, found.getValue().getModRevision()));
+        unchangedKeys.add(Condition.modRevision(key, Condition.Is.EQUAL, found.getValue().getModRevision()));
         return found;
     }
 

@@ -1,6 +1,7 @@
 package dev.synod.client;
 
 import dev.synod.coordination.v1.CheckValuesRequest;
+import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
@@ -175,10 +176,8 @@ final class Update {
             return;
         }
         asksQuorum = true;
-        var request = CheckValuesRequest.newBuilder().setNamespace(client.namespace());
-        reads.forEach(each -> request.addCompares(each.proto()));
         try {
-            if (read(ValueServiceGrpc.getCheckValuesMethod(), request.build()).getSucceeded()) {
+            if (check(reads).getSucceeded()) {
                 return;
             }
         } catch (CoordinationException failure) {
@@ -187,6 +186,13 @@ final class Update {
             }
         }
         throw new Outdated();
+    }
+
+    /** Evaluates conditions with a linearizable read. */
+    CheckValuesResponse check(List<Condition> reads) {
+        var request = CheckValuesRequest.newBuilder().setNamespace(client.namespace());
+        reads.forEach(each -> request.addCompares(each.proto()));
+        return read(ValueServiceGrpc.getCheckValuesMethod(), request.build());
     }
 
     static boolean isOutage(@Nullable Throwable failure) {

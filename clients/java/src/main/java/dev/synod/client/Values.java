@@ -295,7 +295,7 @@ public final class Values {
         var fixed = new Fences(fences.namespace(), fences.now(), List.of());
         return Update.repeat(client(), coordination.turns(), Set.of(),
                 update -> new Transaction(client().namespace(), update)
-                        .attempt(function, new Commit(coordination, fixed), !fixed.isEmpty()));
+                        .attempt(function, () -> new Commit(coordination, fixed), !fixed.isEmpty()));
     }
 
     /**

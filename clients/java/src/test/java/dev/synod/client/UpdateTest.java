@@ -9,6 +9,7 @@ import dev.synod.coordination.v1.CommitResponse;
 import dev.synod.coordination.v1.Compare;
 import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.GetValueResponse;
+import dev.synod.coordination.v1.ListValuesResponse;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -66,6 +67,23 @@ class UpdateTest {
         });
 
         assertThat(sidecar.commit.requests()).hasSize(2);
+    }
+
+    @Test
+    void aListedPrefixIsCommittedAgainIfOnlyItsHistoryIsGone() {
+        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(20).build());
+        sidecar.commit.nextAnswer(CommitResponse.getDefaultInstance());
+        sidecar.compare
+                .nextAnswer(CheckValuesResponse.newBuilder().setSucceeded(true).setRevision(30).build());
+
+        values.transact(tx -> {
+            tx.put("seats/" + tx.list("seats/").size(), Value.EMPTY);
+            return 1;
+        });
+
+        assertThat(sidecar.list.requests()).hasSize(1);
+        assertThat(sidecar.commit.requests()).map(sent -> sent.getCompares(0).getPrefixUnchangedSince())
+                .containsExactly(20L, 30L);
     }
 
     @Test

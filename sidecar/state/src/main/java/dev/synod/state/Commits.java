@@ -58,7 +58,14 @@ final class Commits {
         return new Reply.Committed(ledger.revision(), succeeded, outcomes);
     }
 
-    boolean holdAll(List<Compare> compares) {
+    /** See {@link StateMachine#holdAll}. */
+    boolean areKnownToHold(List<Compare> compares) {
+        return compares.stream().allMatch(compare -> compare instanceof Compare.Unchanged(var range, var since)
+                ? values.isKnownUnchanged(range, since)
+                : holds(compare));
+    }
+
+    private boolean holdAll(List<Compare> compares) {
         for (Compare compare : compares) {
             if (!holds(compare)) {
                 return false;

@@ -207,13 +207,13 @@ public final class StateMachine {
         clusterId = next;
         sessions.beginEra();
         ledger.leap(Command.NewEra.LEAP);
-        return values.compact(ledger.revision());
+        return values.forgetHistory();
     }
 
     /** Changes values outside the log and the quota, for {@link InitialState#snapshotAt}. */
     void storeWithoutHistory(List<Operation> puts) {
         commits.commit(new Command.Commit(Request.NONE, List.of(), puts, List.of(), List.of()));
-        values.compact(ledger.revision());
+        values.forgetHistory();
     }
 
     // Estimates.
@@ -444,9 +444,9 @@ public final class StateMachine {
         return range.namesIn(elections.byName(), _ -> true, limit);
     }
 
-    /** Whether all compares hold now. */
+    /** Whether all compares hold now. Unlike a commit, this also uses {@link CompactedDeletions}. */
     public boolean holdAll(List<Compare> compares) {
-        return commits.holdAll(compares);
+        return commits.areKnownToHold(compares);
     }
 
     /** Checks whether a fencing token is valid. */

@@ -216,8 +216,22 @@ final class Values {
 
     /** See {@link Compare.Unchanged}. */
     boolean isUnchanged(KeyRange range, long since) {
-        return refusalOf(since) == null
+        return since >= versions.compacted() && isKnownUnchanged(range, since);
+    }
+
+    /** Like {@link #isUnchanged}, but also for a compacted revision, if this member remembers enough. */
+    boolean isKnownUnchanged(KeyRange range, long since) {
+        return since <= ledger.revision()
+                && (since >= versions.compacted()
+                        || !versions.compactedDeletions().mayHaveAnyAfter(range, since))
                 && versions.lastChange(versions.from(new Key(range.from())), new Key(range.end())) <= since;
+    }
+
+    /** Deletes all history. The revisions before it may have had another meaning. */
+    Reply forgetHistory() {
+        Reply reply = compact(ledger.revision());
+        versions.compactedDeletions().forgetUpTo(ledger.revision());
+        return reply;
     }
 
     /** See {@link StateMachine#firstValues}. */

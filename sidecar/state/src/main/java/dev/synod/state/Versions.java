@@ -30,6 +30,7 @@ final class Versions {
     /** The current keys of each session. */
     private final KeyIndex bound;
     private final ByteWriter scratch = new ByteWriter(0);
+    private final CompactedDeletions compactedDeletions = new CompactedDeletions();
     private long compacted;
     private long deletions;
     private long historyBytes;
@@ -45,6 +46,10 @@ final class Versions {
     /** The lowest revision that can be read. */
     long compacted() {
         return compacted;
+    }
+
+    CompactedDeletions compactedDeletions() {
+        return compactedDeletions;
     }
 
     /** The size in a snapshot of deletions, and of versions that have ended. */
@@ -266,6 +271,7 @@ final class Versions {
             version.writeDeletion(form);
             removeFromHistory(form);
             deletions--;
+            compactedDeletions.add(version.key().text(), version.endRevision());
         }
         long memoryBytes = memoryOf(version);
         historyMemoryBytes -= memoryBytes;
@@ -344,6 +350,7 @@ final class Versions {
 
     void restore(Element.Header header) {
         compacted = header.compacted();
+        compactedDeletions.forgetUpTo(compacted);
     }
 
     /** Appends the element of a snapshot that follows its type in {@code reader}. */

@@ -81,7 +81,12 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         });
     }
 
+    /** Keys that have not changed since a compacted revision can be read without their history. */
     private static Reply.Ranged ranged(StateMachine state, Operation.Range wanted, long revision) {
+        if (revision != 0 && revision < state.compactedRevision()
+                && state.holdAll(List.of(new Compare.Unchanged(wanted.range(), revision)))) {
+            return new Reply.Ranged(revision, ranged(state, wanted, 0).found());
+        }
         return switch (state.range(wanted, revision)) {
             case Reply.Refused refused -> throw Errors.refused(refused, "at_revision");
             case Reply.Ranged ranged -> ranged;
