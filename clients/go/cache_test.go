@@ -29,6 +29,17 @@ func testCaches(t *testing.T, sidecar *synodtest.Sidecar) {
 		equal(t, size, 3)
 	})
 
+	t.Run("Changes reports a write between its call and its loop", func(t *testing.T) {
+		changes := direct.Changes(ctx, "answer", 0)
+		revision := must(direct.Put(ctx, "answer", nil))
+		must(direct.Put(ctx, "answer", nil))
+		for change, err := range changes {
+			is(t, err, nil)
+			equal(t, change.Revision, revision)
+			break
+		}
+	})
+
 	t.Run("a start in the future fails Batches and Changes", func(t *testing.T) {
 		start := must(direct.Put(ctx, "future", nil)) + 1_000_000
 		for _, err := range direct.Batches(ctx, "future", start) {

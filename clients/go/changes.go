@@ -25,10 +25,26 @@ type Batch struct {
 }
 
 // Batches yields each change of the keys with a prefix once and in order, also after an outage. After
-// [Client.List], pass its revision + 1. With 0, it begins at the first answer of the cluster. It ends with an error
-// as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer has the next changes, or was
-// created again. If fromRevision is later than the next revision of the cluster, the reason is REVISION_FUTURE.
+// [Client.List], pass its revision + 1. With 0, this call waits for the cluster, and the loop gets every write that
+// begins after it. It ends with an error as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer
+// has the next changes, or was created again. If fromRevision is later than the next revision of the cluster, the reason
+// is REVISION_FUTURE.
 func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Batch, error] {
+	// This read waits for the sidecar, and reports a lasting failure.
+	probe := func(ctx context.Context) (*pb.ListValuesResponse, error) {
+		request := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
+		return read(ctx, c, c.values().ListValues, request)
+	}
+	if fromRevision == 0 {
+		err := (&watcher{client: c, name: prefix}).run(ctx, func(ctx context.Context) error {
+			page, err := probe(ctx)
+			fromRevision = page.GetRevision() + 1
+			return err
+		})
+		if err != nil {
+			return func(yield func(Batch, error) bool) { yield(Batch{}, err) }
+		}
+	}
 	return func(yield func(Batch, error) bool) {
 		w, position, cluster := &watcher{client: c, name: prefix}, fromRevision, ""
 		var gap error
@@ -54,13 +70,9 @@ func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64)
 			return true
 		}
 		err := w.run(ctx, func(ctx context.Context) error {
-			// This read waits for the sidecar, and reports a lasting failure.
-			probe := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
-			page, err := read(ctx, c, c.values().ListValues, probe)
-			if err != nil {
+			if _, err := probe(ctx); err != nil {
 				return err
 			}
-			position = cmp.Or(position, page.Revision+1) // the stream may break before its first message
 			request := &pb.WatchValuesRequest{Namespace: c.namespace, Range: under(prefix), StartRevision: position}
 			return follow(ctx, w, c.values().WatchValues, request, apply)
 		})
@@ -72,8 +84,9 @@ func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64)
 
 // Changes is like [Client.Batches], and yields the changes one by one.
 func (c *Client) Changes(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Change, error] {
+	batches := c.Batches(ctx, prefix, fromRevision)
 	return func(yield func(Change, error) bool) {
-		for batch, err := range c.Batches(ctx, prefix, fromRevision) {
+		for batch, err := range batches {
 			if err != nil {
 				yield(Change{}, err)
 			}

@@ -8,7 +8,7 @@ import { readOptions } from "./options.js";
 import { Scope } from "./scope.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
 import { Attempt, Attempts, Conflict, OUTDATED } from "./updates.js";
-import { readBatches, views } from "./watch.js";
+import { begun, readBatches, views } from "./watch.js";
 
 /** @import { Candidate } from "./candidate.js" */
 /** @import { WatchOptions } from "./client.js" */
@@ -324,14 +324,15 @@ export class Values {
   /**
    * Yields the changes under a prefix once and in order, in one batch for each revision, also after an outage, until the
    * signal aborts or the client is closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
-   * If it has not reached the revision before `fromRevision`, the code of the error is REVISION_FUTURE.
+   * If it has not reached the revision before `fromRevision`, the code of the error is REVISION_FUTURE. Without
+   * `fromRevision`, this call asks the cluster at once where to begin, but cannot wait for the answer.
    * @template O
    * @param {string} [prefix]
    * @param {Filled<O, ChangeOptions>} [options]
    * @returns {AsyncGenerator<Batch, void>}
    */
-  async *batches(prefix = "", options) {
-    yield* this.#batches(prefix, readOptions("batches", options, arguments[2]));
+  batches(prefix = "", options) {
+    return begun(this.#batches("batches", prefix, options, arguments[2]), (batch) => [batch]);
   }
 
   /**
@@ -341,18 +342,21 @@ export class Values {
    * @param {Filled<O, ChangeOptions>} [options]
    * @returns {AsyncGenerator<Change, void>}
    */
-  async *changes(prefix = "", options) {
-    for await (const { changes } of this.#batches(prefix, readOptions("changes", options, arguments[2]))) yield* changes;
+  changes(prefix = "", options) {
+    return begun(this.#batches("changes", prefix, options, arguments[2]), (batch) => batch.changes);
   }
 
   /**
+   * @param {"batches" | "changes"} call
    * @param {string} prefix
-   * @param {ChangeOptions} options
+   * @param {ChangeOptions | undefined} options
+   * @param {unknown} surplus
    */
-  #batches(prefix, { fromRevision = 0n, signal }) {
+  async *#batches(call, prefix, options, surplus) {
+    const { fromRevision = 0n, signal } = readOptions(call, options, surplus);
     const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
     const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
-    return this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
+    yield* this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
   }
 
   /** @param {Fences} [whileHeld] */

@@ -77,7 +77,8 @@ export async function* views(messages) {
 }
 
 /**
- * Yields the changes of each revision, and keeps the position at which the next stream must begin.
+ * Yields the changes of each revision, and keeps the position at which the next stream must begin. Each stream begins with
+ * undefined.
  * @param {AsyncIterable<any>} messages
  * @param {{ next: bigint, clusterId: string }} position
  */
@@ -99,7 +100,24 @@ export async function* readBatches(messages, position) {
     }
     yield* batches;
     if (BigInt(revision) >= position.next) position.next = BigInt(revision) + 1n;
+    if (created) yield undefined;
   }
+}
+
+/**
+ * Opens a stream of `readBatches` now, and not when the loop begins, which would miss the writes until then.
+ * @template T
+ * @param {AsyncGenerator<Batch | undefined, void>} stream
+ * @param {(batch: Batch) => T[]} itemsOf
+ * @returns {AsyncGenerator<T, void>}
+ */
+export function begun(stream, itemsOf) {
+  const first = stream.next();
+  first.catch(() => {}); // the loop reports the error
+  return (async function* () {
+    await first;
+    for await (const batch of stream) if (batch) yield* itemsOf(batch);
+  })();
 }
 
 /** @param {AsyncIterable<any>} messages */

@@ -64,6 +64,8 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
     refused: 0,
     /** All that its clients have sent. */
     sent: "",
+    /** All that they have received. */
+    received: "",
     /** Is called when a new connection has sent its first bytes. */
     onRequest: undefined,
     cut: () => pairs.splice(0).flat().forEach((socket) => socket.destroy()),
@@ -77,6 +79,7 @@ export async function startProxy(t, target = sidecar.httpEndpoint) {
     const far = connect(target.split(":")[1], "127.0.0.1");
     near.on("error", () => {}).pipe(far).on("error", () => {}).pipe(near);
     pairs.push([near, far]);
+    far.on("data", (data) => (proxy.received += data));
     near.on("data", (data) => (proxy.sent += data)).once("data", () => proxy.onRequest?.());
   });
   t.after(proxy.cut);

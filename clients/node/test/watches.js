@@ -102,3 +102,12 @@ test("a refusal, or an error of onCurrent, ends a watch", async () => {
   await views.next();
   await assert.rejects(views.next(), /a bug of the program/);
 });
+
+test("changes begin with the call, and not with the loop", async (t) => {
+  const proxy = await startProxy(t);
+  const changes = proxy.client().changes("answer");
+  await until(() => proxy.received.includes("created"));
+  const revision = await synod.put("answer", "1");
+  assert.equal((await changes.next()).value.revision, revision);
+  await changes.return();
+});

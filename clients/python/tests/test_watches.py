@@ -53,3 +53,10 @@ def test_a_watch_outlasts_an_outage_and_reports_it(synod, method):
 def test_on_current_must_be_a_function(synod):
     with pytest.raises(InvalidArgument, match="on_current"):
         next(synod.watch(on_current=True))
+
+
+def test_changes_report_a_write_between_the_call_and_the_loop(synod):
+    changes = synod.changes("answer")
+    revision = synod.put("answer", "1")
+    assert next(changes).revision == revision
+    changes.close()

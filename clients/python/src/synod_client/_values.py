@@ -14,7 +14,7 @@ from ._errors import RevisionCompacted, SynodError
 from ._registration import Registration
 from ._sidecar import Message
 from ._transaction import Batch, Change, Listing, to_change, to_entry
-from ._watch import OnCurrent, Progress, Steps, Value, follow, states, states_async, to_value, views
+from ._watch import OnCurrent, Progress, Steps, Value, begun, follow, states, states_async, to_value, views
 
 _PAGE_KEYS = 1000
 
@@ -84,17 +84,15 @@ class ValueCalls(Calls):
     def changes(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Change]:
         """Yields each change under a prefix once and in order, also after an outage, until the client is closed.
 
-        After `list_values()`, pass its revision + 1. With 0, it begins when the loop does. It raises RevisionCompacted
-        if the cluster no longer has the next changes, and fails with the reason REVISION_FUTURE if `from_revision` is
-        later than the next revision of the cluster.
+        After `list_values()`, pass its revision + 1. With 0, this call waits for the cluster, and the loop gets every
+        write that begins after it. It raises RevisionCompacted if the cluster no longer has the next changes, and fails
+        with the reason REVISION_FUTURE if `from_revision` is later than the next revision of the cluster.
         """
-        with closing(states(self._batches(prefix, from_revision), None)) as batches:
-            for batch in batches:
-                yield from batch.changes
+        return _changes_of(self.batches(prefix, from_revision=from_revision))
 
     def batches(self, prefix: str = "", *, from_revision: int = 0) -> Generator[Batch]:
         """Like `changes()`, with one item for each revision, so that the loop never sees half a transaction."""
-        yield from states(self._batches(prefix, from_revision), None)
+        return states(self._batches(prefix, from_revision, blocking=True), None)
 
     async def get_async(self, key: str, *, at_revision: int = 0) -> Value | None:
         """Like `get()`."""
@@ -132,12 +130,12 @@ class ValueCalls(Calls):
         return states_async(follow(self._session(), self._path("watch", prefix), views), on_current)
 
     def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change]:
-        """Like `changes()`, for `async for`."""
-        return _each_change(states_async(self._batches(prefix, from_revision), None))
+        """Like `changes()`, for `async for`. With 0, it asks the cluster at once, but cannot wait for the answer."""
+        return _each_change(self.batches_async(prefix, from_revision=from_revision))
 
     def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch]:
         """Like `batches()`, for `async for`."""
-        return states_async(self._batches(prefix, from_revision), None)
+        return states_async(self._batches(prefix, from_revision, blocking=False), None)
 
     def _list(self, request: Message) -> Listing:
         began = call_began()
@@ -157,7 +155,7 @@ class ValueCalls(Calls):
             if not (token := page["nextPageToken"]):
                 return
 
-    def _batches(self, prefix: str, from_revision: int) -> Progress[Batch]:
+    def _batches(self, prefix: str, from_revision: int, blocking: bool) -> Progress[Batch]:
         position, cluster = checked_number("from_revision", from_revision), ""
 
         def read(messages: Iterator[Message]) -> Steps[Batch]:
@@ -179,7 +177,14 @@ class ValueCalls(Calls):
                 changes = map(to_change, message.get("changes", {}).get("events", ()))
                 yield [Batch(revision, list(same)) for revision, same in groupby(changes, lambda each: each.revision)]
 
-        return follow(self._session(), self._path("changes", prefix), read, lambda: position)
+        steps = follow(self._session(), self._path("changes", prefix), read, lambda: position)
+        return steps if from_revision else begun(steps, blocking)
+
+
+def _changes_of(batches: Generator[Batch]) -> Generator[Change]:
+    with closing(batches):
+        for batch in batches:
+            yield from batch.changes
 
 
 async def _each_change(batches: AsyncGenerator[Batch]) -> AsyncGenerator[Change]:

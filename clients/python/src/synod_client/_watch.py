@@ -5,7 +5,7 @@ import json
 import time
 from base64 import b64decode
 from collections.abc import AsyncGenerator, Callable, Generator, Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from contextlib import closing
 from itertools import islice
 from typing import NamedTuple
@@ -15,7 +15,7 @@ from ._errors import SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
 from ._shared_watches import SharedWatches
 from ._sidecar import RETRY_SECONDS, Message
-from ._waiting import now
+from ._waiting import now, start_thread
 
 # Each step has the new states of one message, if any. So it ends soon, and a cancelled task leaves no blocked thread.
 type Steps[State] = Generator[list[State]]
@@ -115,6 +115,29 @@ def follow[State](
                 log.warning("Connecting to %s again. %s", path, error)
             yield None
             time.sleep(RETRY_SECONDS)
+
+
+def begun[State](steps: Progress[State], blocking: bool) -> Progress[State]:
+    """Reads the first message of a stream now, which must have no state. A loop that starts later misses nothing."""
+    first = Future[object]()
+
+    def begin() -> None:
+        try:
+            first.set_result(next((step for step in steps if step is not None), None))
+        except SynodError as error:
+            first.set_exception(error)
+
+    def rest() -> Progress[State]:
+        while not wait([first], RETRY_SECONDS).done:
+            yield None
+        first.result()
+        yield from steps
+
+    if blocking:
+        begin()
+    else:
+        start_thread("synod-watch", begin)
+    return rest()
 
 
 class _Currency:

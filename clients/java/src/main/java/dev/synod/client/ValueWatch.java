@@ -23,6 +23,8 @@ final class ValueWatch implements Watch {
     private final ResumingStream<WatchValuesRequest, WatchValuesResponse> stream;
     private final ResumingStream.Bookmarks bookmarks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    /** Completed when a sidecar has said where the watch begins, or the watch has ended. */
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     /**
      * The first revision that was not reported yet; 0 until the sidecar says where the watch begins. On the
      * loop.
@@ -58,8 +60,26 @@ final class ValueWatch implements Watch {
     ValueWatch opened() {
         client.link().trackService(ended);
         stream.open();
-        Futures.whenDone(ended, (nothing, failure) -> stream.close());
+        Futures.whenDone(ended, (nothing, failure) -> {
+            stream.close();
+            begun.complete(null);
+        });
         return this;
+    }
+
+    /** Returns when every later write will be reported. Otherwise it closes the watch, and throws. */
+    void awaitBeginning() {
+        try {
+            Client.awaitBriefly(client.link().startup().over(), false); // no call counts this time
+            client.loop().later(() -> begun.completeExceptionally(new CoordinationException(
+                    Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, """
+                            the watch has not begun in time, so it could miss writes; check the sidecar and \
+                            its quorum, and try again""")), client.callNanos());
+            Client.awaitBriefly(begun, false);
+        } catch (CoordinationException failure) {
+            close();
+            throw failure;
+        }
     }
 
     @Override
@@ -139,6 +159,7 @@ final class ValueWatch implements Watch {
             long revision = message.getRevision();
             boolean isComplete = from == 0 || message.hasBookmark(); // otherwise history may follow
             from = Math.max(from, revision + 1);
+            begun.complete(null);
             if (!fresh.isEmpty()) {
                 deliver(() -> listener.onChanges(List.copyOf(fresh), revision), more);
             } else if (message.hasBookmark()) {

@@ -348,8 +348,11 @@ public final class Values {
     }
 
     /**
-     * Reports all changes of a range from now on. The watch begins in the background, so it may miss a write
-     * before {@link Watch#isCurrent} is first true. To avoid that, pass a revision.
+     * Reports all changes of a range from now on: the listener gets every write that begins after this call
+     * has returned.
+     *
+     * @throws CoordinationException with the status UNAVAILABLE if the watch has not begun within the timeout
+     *     of calls
      */
     public Watch watch(KeyRange range, ValueListener listener) {
         return watch(range, 0, listener);
@@ -359,14 +362,14 @@ public final class Values {
      * Reports all changes of a range from a given revision on. If the stream breaks, the watch continues
      * where it stopped: it misses no change, and reports none twice.
      *
-     * @param fromRevision the first revision to report: {@link Listing#revision} + 1 after a list; 0 for all
-     *     changes from now on. If the cluster has not reached the revision before it, the watch ends with
-     *     REVISION_FUTURE
+     * @param fromRevision the first revision to report: {@link Listing#revision} + 1 after a list; 0 as in
+     *     {@link #watch(KeyRange, ValueListener)}. If the cluster has not reached the revision before it, the
+     *     watch ends with REVISION_FUTURE
      */
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
         Objects.requireNonNull(range, "the range is null");
         Objects.requireNonNull(listener, "the listener is null");
-        Watch watch = new ValueWatch(client(), range, fromRevision, listener,
+        ValueWatch watch = new ValueWatch(client(), range, fromRevision, listener,
                 client().callbacks().newWatchQueue()).opened();
         Futures.whenDone(watch.ended(), (nothing, failure) -> {
             if (failure != null && !client().link().servicesHaveEnded()) {
@@ -374,6 +377,9 @@ public final class Values {
                         + StreamHold.textOf(failure));
             }
         });
+        if (fromRevision == 0) {
+            watch.awaitBeginning();
+        }
         return watch;
     }
 

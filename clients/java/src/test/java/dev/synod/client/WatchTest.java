@@ -69,9 +69,10 @@ class WatchTest {
 
     @Test
     void reportsEachChangeOnceAlthoughTheStreamBreaks() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
+        opening.get();
         first.onNext(changes(12, put("a/1", 11), put("a/2", 12)));
         await().until(() -> seen.size() == 2);
 
@@ -87,10 +88,24 @@ class WatchTest {
     }
 
     @Test
+    void failsIfItCannotBeginInTime() throws Exception {
+        var opening = watch(recorder);
+        stream();
+
+        await().until(() -> {
+            time.pauseProcess(TimeUnit.SECONDS.toNanos(1));
+            return opening.isDone();
+        });
+
+        assertThatThrownBy(opening::get).hasMessageContaining("could miss writes");
+    }
+
+    @Test
     void startsAtTheSameRevisionWhenTheStreamBreaksBeforeTheFirstChange() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
+        opening.get();
         first.onNext(WatchValuesResponse.newBuilder().setRevision(10)
                 .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
         await().until(() -> seen.contains("progress 10"));
@@ -103,10 +118,11 @@ class WatchTest {
 
     @Test
     void isCurrentOnlyWhenTheChangesOfAnOutageHaveArrived() throws Exception {
-        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
-        assertThat(watch.isCurrent()).isFalse();
+        assertThat(opening).isNotDone();
         first.onNext(begun(10));
+        Watch watch = opening.get();
         await().until(watch::isCurrent);
 
         first.onError(Status.UNAVAILABLE.asRuntimeException());
@@ -146,9 +162,9 @@ class WatchTest {
 
     @Test
     void asksForFewerBookmarksIfTheListenerDoesNotUseThem() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        coordination.values().watch(KeyRange.prefix("a/"), 1, recorder);
         stream();
-        coordination.values().watch(KeyRange.prefix("a/"), new ValueListener() {
+        coordination.values().watch(KeyRange.prefix("a/"), 1, new ValueListener() {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {}
 
@@ -173,9 +189,10 @@ class WatchTest {
 
     @Test
     void continuesAfterTheSidecarEndedASlowStream() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
+        opening.get();
         first.onNext(changes(12, put("a/1", 12)));
         await().until(() -> seen.size() == 1);
 
@@ -365,9 +382,10 @@ class WatchTest {
 
     @Test
     void opensASilentStreamAgain() throws Exception {
-        coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
+        opening.get();
         first.onNext(WatchValuesResponse.newBuilder().setRevision(10)
                 .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build());
         await().until(() -> seen.contains("progress 10"));
@@ -383,7 +401,7 @@ class WatchTest {
     @Test
     void endsWithTheExceptionOfItsListener() throws Exception {
         List<Long> revisions = new CopyOnWriteArrayList<>();
-        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), new ValueListener() {
+        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), 11, new ValueListener() {
             @Override
             public void onChanges(List<ValueChange> changes, long revision) {
                 revisions.add(revision);
@@ -421,9 +439,10 @@ class WatchTest {
 
     @Test
     void doesNotCallTheListenerAfterClose() throws Exception {
-        Watch watch = coordination.values().watch(KeyRange.prefix("a/"), recorder);
+        var opening = watch(recorder);
         StreamObserver<WatchValuesResponse> first = stream();
         first.onNext(begun(10));
+        Watch watch = opening.get();
 
         watch.close();
 
@@ -454,6 +473,11 @@ class WatchTest {
         second.onNext(state("c"));
 
         await().untilAsserted(() -> assertThat(leaders).containsExactly("a", "nobody", "b", "c"));
+    }
+
+    private CompletableFuture<Watch> watch(ValueListener listener) {
+        return CompletableFuture
+                .supplyAsync(() -> coordination.values().watch(KeyRange.prefix("a/"), listener));
     }
 
     private StreamObserver<WatchValuesResponse> stream() throws InterruptedException {
