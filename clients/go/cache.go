@@ -18,12 +18,8 @@ import (
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
-const (
-	// outageMin is the silence that counts as an outage. A watch has a message at least every second.
-	outageMin = 2 * time.Second
-	// graceMax limits the wait for bound keys that are gone after an outage.
-	graceMax = 10 * time.Second
-)
+// graceMax limits the wait for bound keys that are gone after an outage.
+const graceMax = 10 * time.Second
 
 // Cache is a copy of all keys with a prefix, which follows their changes in the background. It outlasts outages,
 // compactions, restores and refusals, and keeps its last values meanwhile. If an outage has cost bound keys, it keeps
@@ -42,9 +38,11 @@ type Cache struct {
 	failure  error         // why the cache is not current; may be nil
 
 	// Only for the goroutine that follows the cluster.
-	heard      time.Time
-	graceUntil time.Time
-	registered int // the number of bound keys before the last outage
+	heard           time.Time
+	hasBroken       bool // since the last message. Silence is no outage, because this process may be busy
+	awaitsBoundKeys bool
+	graceUntil      time.Time
+	registered      int // the number of bound keys before the last outage
 }
 
 // Cache returns when it has read all keys with a prefix, or fails as [Client.List] does. The context only limits
@@ -101,7 +99,7 @@ func (k *Cache) start(listed int64, onChange func(map[string]Value)) {
 	w := &watcher{client: k.client, name: k.prefix, neverEnds: true}
 	go w.run(k.life, func(ctx context.Context) error { // it only fails when the cache is closed
 		err := k.follow(ctx, w, listed)
-		listed = -1
+		listed, k.hasBroken = -1, true
 		k.current.Store(false)
 		k.mu.Lock()
 		defer k.mu.Unlock()
@@ -140,10 +138,12 @@ func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 // show handles each message. The outage that has cut this client off may also have ended the sessions of live servers.
 func (k *Cache) show(newest *Snapshot, revision int64) {
 	now := time.Now()
-	if silence := now.Sub(k.heard); !k.heard.IsZero() && silence >= outageMin {
-		k.graceUntil, k.registered = now.Add(min(silence, graceMax)), k.snapshot.Load().bound
+	if k.hasBroken && !k.awaitsBoundKeys { // a further outage does not extend the wait
+		k.graceUntil, k.registered = now.Add(min(now.Sub(k.heard), graceMax)), k.snapshot.Load().bound
 	}
-	if k.heard = now; newest.bound < k.registered && now.Before(k.graceUntil) {
+	k.heard, k.hasBroken = now, false
+	k.awaitsBoundKeys = newest.bound < k.registered && now.Before(k.graceUntil)
+	if k.awaitsBoundKeys {
 		k.current.Store(false)
 		return
 	}

@@ -12,8 +12,6 @@ import { textOf } from "./work.js";
 /** @typedef {Record<string, string | Uint8Array> | ReadonlyMap<string, string | Uint8Array>} Initial */
 
 const PAUSE_MS = 1000;
-/** The silence that counts as an outage. A watch has a message at least every second. */
-const OUTAGE_MS_MIN = 2000;
 /** The longest wait for bound keys that are gone after an outage. */
 const GRACE_MS_MAX = 10_000;
 
@@ -30,7 +28,10 @@ export class Cache {
    * @type {Set<() => void>}
    */
   #waiters = new Set();
-  #heardMs = Infinity;
+  #heardMs = 0;
+  /** Whether the stream has ended since the last message. Silence is no outage, because this process may be busy. */
+  #hasBroken = false;
+  #awaitsBoundKeys = false;
   /** Until then, the cache shows no view with fewer bound keys. */
   #grace = { untilMs: 0, boundKeys: 0 };
   #isCurrent = false;
@@ -189,12 +190,13 @@ export class Cache {
    */
   #show(newest, revision) {
     const now = performance.now();
-    const silenceMs = now - this.#heardMs;
-    this.#heardMs = now;
-    if (this.#values && silenceMs >= OUTAGE_MS_MIN) {
-      this.#grace = { untilMs: now + Math.min(silenceMs, GRACE_MS_MAX), boundKeys: Snapshot.boundKeys(this.#values) };
+    if (this.#values && this.#hasBroken && !this.#awaitsBoundKeys) { // a further outage does not extend the wait
+      this.#grace = { untilMs: now + Math.min(now - this.#heardMs, GRACE_MS_MAX), boundKeys: Snapshot.boundKeys(this.#values) };
     }
-    this.#isCurrent = Snapshot.boundKeys(newest) >= this.#grace.boundKeys || now >= this.#grace.untilMs;
+    this.#heardMs = now;
+    this.#hasBroken = false;
+    this.#awaitsBoundKeys = Snapshot.boundKeys(newest) < this.#grace.boundKeys && now < this.#grace.untilMs;
+    this.#isCurrent = !this.#awaitsBoundKeys;
     if (!this.#isCurrent) return;
     if (newest !== this.#values || revision > this.#revision) this.#revision = revision;
     this.#values = newest;
@@ -226,6 +228,7 @@ export class Cache {
     const { signal } = this.#closing;
     const onRetry = (/** @type {unknown} */ error) => {
       this.#isCurrent = false;
+      this.#hasBroken = true;
       this.#error = error;
     };
     let logged = "";

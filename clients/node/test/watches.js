@@ -111,3 +111,13 @@ test("changes begin with the call, and not with the loop", async (t) => {
   assert.equal((await changes.next()).value.revision, revision);
   await changes.return();
 });
+
+test("a busy process sees at once that a server has left", async () => {
+  const server = await synod.register("servers/a", "up");
+  await using cache = await synod.cache("servers/");
+  const states = new Set();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500);
+  await server.close();
+  await until(() => states.add(cache.isCurrent) && !cache.values.size);
+  assert.deepEqual([...states], [true]);
+});

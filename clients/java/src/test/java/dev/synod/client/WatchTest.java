@@ -351,8 +351,9 @@ class WatchTest {
             StreamObserver<WatchValuesResponse> watch = stream();
             watch.onNext(begun(1));
             await().until(cache::isCurrent);
-            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(4));
+            watch = afterOutage(watch, stopped, 4);
             watch.onNext(changes(2, deletion("a/1", 2)));
+            watch.onNext(bookmark(2));
             await().until(() -> !cache.isCurrent());
             sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
 
@@ -366,6 +367,39 @@ class WatchTest {
 
             waiting.get();
             assertThat(cache.get("a/1")).isPresent();
+        }
+    }
+
+    private StreamObserver<WatchValuesResponse> afterOutage(StreamObserver<WatchValuesResponse> broken,
+            SkippingTime clock, int seconds) throws InterruptedException {
+        broken.onError(Status.UNAVAILABLE.asRuntimeException());
+        clock.pauseProcess(TimeUnit.SECONDS.toNanos(seconds));
+        await().until(() -> {
+            clock.pauseProcess(TimeUnit.MILLISECONDS.toNanos(10));
+            return streams.peek() != null;
+        });
+        return stream();
+    }
+
+    private static WatchValuesResponse bookmark(long revision) {
+        return WatchValuesResponse.newBuilder().setRevision(revision)
+                .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build();
+    }
+
+    @Test
+    void aPauseOfTheProcessDoesNotKeepAServerInACache() throws Exception {
+        var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
+        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(1).addValues(server).build());
+        var stopped = SkippingTime.stopped();
+        try (Coordination busy = sidecar.client().withoutSession().time(stopped).connect()) {
+            Cache cache = busy.values().cache("a/");
+            StreamObserver<WatchValuesResponse> watch = stream();
+            watch.onNext(begun(1));
+
+            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(3));
+            watch.onNext(changes(2, deletion("a/1", 2)));
+
+            await().until(() -> cache.values().isEmpty());
         }
     }
 
