@@ -4,6 +4,9 @@ import dev.synod.bytes.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyValue;
 import dev.synod.state.StateMachine;
+import java.math.BigInteger;
+import java.util.BitSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,7 +76,6 @@ public final class Planner {
         return unmoved != null && unmoved.writtenMillis > nowMillis;
     }
 
-    /** Under another number, keys belong to other shards. So only a pause of the whole group continues. */
     private static Planning withCountInForce(Planning round, Votes votes) {
         Plan plan = round.plan;
         int count = plan.shards.size();
@@ -89,9 +91,19 @@ public final class Planner {
         }
         var next = new Plan(winner);
         next.votes = votes.readyFor(winner);
-        boolean isPaused = plan.shards.stream().allMatch(shard -> shard.isPaused);
-        next.shards.forEach(shard -> shard.isPaused = isPaused);
+        keepPauses(plan.shards, next.shards);
         return new Planning(next, round.group, round.nowMillis);
+    }
+
+    /**
+     * Pauses each new shard that can get a key of a paused one. A shard is the remainder of a hash, so two
+     * shards have common keys if they are equal modulo the greatest common divisor of both counts.
+     */
+    private static void keepPauses(List<ShardRow> before, List<ShardRow> after) {
+        int divisor = BigInteger.valueOf(before.size()).gcd(BigInteger.valueOf(after.size())).intValue();
+        var paused = new BitSet();
+        before.stream().filter(shard -> shard.isPaused).forEach(shard -> paused.set(shard.number % divisor));
+        after.forEach(shard -> shard.isPaused = paused.get(shard.number % divisor));
     }
 
     private static void advance(Planning round) {

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The stored plan outlasts replicas, and a person can steer it. */
@@ -84,6 +85,27 @@ final class PlannerTest {
         fleet.control(Action.RESUME, null);
         fleet.pass(1);
         assertThat(fleet.shares()).containsExactly(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 8", "8, 4", "6, 9", "4, 5"})
+    void anotherNumberOfShardsPausesExactlyThoseThatGetKeysOfAPausedOne(int before, int after) {
+        Pod pod = fleet.settled(1, before).getFirst();
+        fleet.control(Action.PAUSE, 1);
+        pod.claim.leave();
+        fleet.pass(60);
+
+        fleet.join("next", after);
+        fleet.pass(60);
+
+        long paused = IntStream.range(0, before * after).filter(hash -> hash % before == 1)
+                .map(hash -> hash % after).distinct().count();
+        assertThat(fleet.shares()).containsExactly(after - (int) paused);
+        for (int hash = 1; hash < before * after; hash += before) {
+            fleet.control(Action.RESUME, hash % after);
+        }
+        fleet.pass(1);
+        assertThat(fleet.shares()).containsExactly(after);
     }
 
     @Test
