@@ -12,6 +12,7 @@ import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CampaignRequest;
 import dev.synod.coordination.v1.CampaignResponse;
+import dev.synod.coordination.v1.CloseSessionRequest;
 import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
@@ -62,8 +63,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -389,35 +388,33 @@ final class RevokedRightsTest {
 
     /** There are more keys than the member deletes at once. */
     @Test
-    void keysThatAWriteHasBoundAreDeletedAfterOneTtlAndTheSessionKeepsTheRest() throws Exception {
+    void aKeyThatAWriteHasBoundStaysUntilItsSessionEnds() throws Exception {
         int ttlSeconds = 12;
         AttachedSession session = session(web, ttlSeconds);
         var holder = new StubbornHolder(session);
         var _ = LockServiceGrpc.newBlockingStub(web).acquireLock(acquire(session, "kept/a").build());
-        List<String> gone = IntStream.range(0, 70).mapToObj(i -> "gone/" + i).toList();
         var commit = CommitRequest.newBuilder().setSessionId(session.id());
-        Stream.concat(gone.stream(), Stream.of("kept/key")).forEach(key -> commit.addSuccessBuilder()
-                .getPutBuilder().setKey(key).setBoundSessionId(session.id()));
+        commit.addSuccessBuilder().getPutBuilder().setKey("gone/mutex").setBoundSessionId(session.id());
         assertThat(ValueServiceGrpc.newBlockingStub(web).commit(commit.build()).getSucceeded()).isTrue();
-        long allowedNanos = System.nanoTime();
 
         allow("");
 
         until(() -> {
             holder.renew();
-            return gone.stream().noneMatch(key -> get(admin, key).getFound());
+            return holder.wasNotified;
         });
-        assertThat(Duration.ofNanos(System.nanoTime() - allowedNanos))
-                .isGreaterThanOrEqualTo(Duration.ofSeconds(ttlSeconds));
-        long guaranteedNanos = holder.guaranteedUntilNanos;
+        long laterNanos = System.nanoTime() + Duration.ofSeconds(3L * ttlSeconds).toNanos();
         until(() -> {
             holder.renew();
-            return holder.guaranteedUntilNanos - guaranteedNanos > 0;
+            return holder.guaranteedUntilNanos - laterNanos > 0;
         });
-        assertThat(holder.wasNotified).isTrue();
         assertThat(holder.errors).isEmpty();
-        assertThat(get(admin, "kept/key").getFound()).isTrue();
+        assertThat(get(admin, "gone/mutex").getFound()).isTrue();
         assertThat(lock("kept/a").getHoldersCount()).isOne();
+
+        var _ = SessionServiceGrpc.newBlockingStub(web)
+                .closeSession(CloseSessionRequest.newBuilder().setSessionId(session.id()).build());
+        assertThat(get(admin, "gone/mutex").getFound()).isFalse();
     }
 
     @Test

@@ -28,18 +28,13 @@ public record Holding(Kind kind, String name, String owner, long token) {
         return found;
     }
 
-    /** The command that ends a place in a queue of {@code session}, or deletes its key if unchanged. */
+    /** The command that ends a place in a queue of {@code session}. */
     public Command withdrawal(long session) {
         Request request = Request.unremembered(session);
         return switch (kind) {
             case LOCK -> new Command.CancelLock(request, name, owner);
             case ELECTION -> new Command.Resign(request, name, owner);
-            case KEY -> {
-                var unchanged = new Compare.OfNumber(name, Compare.Target.MOD_REVISION,
-                        Compare.Relation.EQUAL, token);
-                yield new Command.Commit(request, List.of(unchanged),
-                        List.of(new Operation.Delete(KeyRange.of(name))), List.of(), List.of());
-            }
+            case KEY -> throw new IllegalStateException("a key has no queue");
         };
     }
 }

@@ -7,7 +7,6 @@ import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Member;
 import dev.synod.node.access.Access;
@@ -27,7 +26,6 @@ import dev.synod.state.Holding;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
-import dev.synod.state.Reply;
 import dev.synod.state.Session;
 import dev.synod.state.StateMachine;
 import dev.synod.state.Validity;
@@ -38,9 +36,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +51,9 @@ import org.jspecify.annotations.Nullable;
  *       another member, only rights that were taken away here count at first; see {@link RuleLag}.
  *   <li>Its places in queues are withdrawn. For its grants and keys, the client gets a notice, which is
  *   repeated because it can overtake a grant. The client needs no right to release them.
- *   <li>Keys that are left one TTL after their notice are deleted here, because the client does not keep
- *       track of a key that a plain put or a transaction has bound. Until then it may rely on the key. The
- *       key of a replica must outlast its shards. If the session has moved, its new member decides.
+ *   <li>A key that a plain put or a transaction has bound stays, like a permanent value, until its session
+ *       ends. The client does not keep track of it, so it could not learn of a deletion, and may use the key
+ *       as a mutex.
  *   <li>If anything else is left after one TTL, the session ends like that of a disconnected client: when
  *       its guarantee has run out. Until then this member refuses to attach it, because that would renew it.
  * </ol>
@@ -88,14 +87,8 @@ final class Revocations {
         final @Nullable Long lagDeadline;
         /** When a read first showed something that only its client can end; null before that. */
         @Nullable Long foundNanos;
-        /**
-         * What had to end at the last look, and since when. It gets no more time when {@link RuleLag} forgets
-         * its right.
-         */
-        Map<Holding, Long> due = Map.of();
-        boolean isDeleting;
-        /** Whether it was attached here since the last look, so that short visits do not save its keys. */
-        boolean hasReturned;
+        /** What had to end at the last look. It gets no more time when {@link RuleLag} forgets its right. */
+        Set<Holding> due = Set.of();
 
         Review(Attachment attachment, @Nullable Long lagDeadline) {
             this.lagDeadline = lagDeadline;
@@ -183,7 +176,6 @@ final class Revocations {
         Review running = reviews.get(attachment.session);
         if (running != null) {
             running.caller = attachment.caller;
-            running.hasReturned = true;
             return;
         }
         var review = new Review(attachment, lagDeadline);
@@ -213,28 +205,19 @@ final class Revocations {
         if (found.isEmpty() || review.lagDeadline == null || access.lag().hasPassed(review.lagDeadline)) {
             return new Findings(!found.isEmpty(), found);
         }
-        return new Findings(true, found.stream().filter(it -> review.due.containsKey(it)
+        return new Findings(true, found.stream().filter(it -> review.due.contains(it)
                 || checkOf(it.kind()).wasServed(caller, request(it.kind(), it.name()))).toList());
     }
 
     private void enforce(Review review, List<Holding> found) {
-        long now = System.nanoTime();
-        Map<Holding, Long> due = new HashMap<>();
         Attachment attachment = attachments.find(review.session);
         // At another member, the session may have the right, and gets no notice from this one.
-        boolean isHere = attachment != null || review.hasReturned;
-        found.stream().filter(it -> isHere || review.due.containsKey(it))
-                .forEach(it -> due.put(it, review.due.getOrDefault(it, now)));
-        review.due = due;
-        if (!review.isDeleting && isHere) {
-            review.hasReturned = false;
-            delete(review, found.stream().filter(Revocations::isDeletedHere)
-                    .filter(it -> now - due.getOrDefault(it, now) >= review.ttlNanos).toList());
-        }
-        if (found.stream().allMatch(Revocations::isDeletedHere)) {
+        review.due = found.stream().filter(it -> attachment != null || review.due.contains(it))
+                .collect(Collectors.toSet());
+        if (found.stream().allMatch(Revocations::mayStay)) {
             review.foundNanos = null;
         } else if (review.foundNanos == null) {
-            review.foundNanos = now;
+            review.foundNanos = System.nanoTime();
         }
         if (found.isEmpty()) {
             return;
@@ -259,31 +242,8 @@ final class Revocations {
         }
     }
 
-    private static boolean isDeletedHere(Holding holding) {
+    private static boolean mayStay(Holding holding) {
         return holding.kind() == Holding.Kind.KEY && !KeySelection.isRecord(holding.name());
-    }
-
-    /** Deletes keys in batches, while they are forbidden. The next look repeats a deletion that fails. */
-    private void delete(Review review, List<Holding> keys) {
-        review.isDeleting = !keys.isEmpty();
-        if (keys.isEmpty()) {
-            return;
-        }
-        int count = Math.min(keys.size(), WITHDRAWALS_MAX);
-        CompletableFuture<?>[] batch = keys.subList(0, count).stream()
-                .filter(key -> denial(review.caller, key.kind(), key.name()) != null)
-                .map(key -> deleteKey(review, key)).toArray(CompletableFuture<?>[]::new);
-        Uncaught.whenDone(CompletableFuture.allOf(batch),
-                (_, error) -> delete(review, error == null ? keys.subList(count, keys.size()) : List.of()));
-    }
-
-    private CompletableFuture<Void> deleteKey(Review review, Holding key) {
-        return coordinator.submit(key.withdrawal(review.session), TIMEOUT).thenAccept(answer -> {
-            if (answer instanceof Answer.Replied(_, Reply.Committed committed) && committed.succeeded()) {
-                audit.done(review.caller.shownName(), "DeleteForbiddenKey", key.name(),
-                        Status.Code.OK.name());
-            }
-        });
     }
 
     private static StatusRuntimeException notRenewed(long session, String denial) {

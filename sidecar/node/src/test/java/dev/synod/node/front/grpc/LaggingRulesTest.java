@@ -1,19 +1,15 @@
 package dev.synod.node.front.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.util.Durations;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
-import dev.synod.coordination.v1.CommitRequest;
 import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
-import dev.synod.coordination.v1.GetValueRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
-import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.RuleLag;
 import dev.synod.node.rpc.ApiSettings;
@@ -23,11 +19,9 @@ import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,54 +106,5 @@ final class LaggingRulesTest {
             assertThat(tokens).containsExactlyInAnyOrder(taken, never);
             assertThat(served.defects()).isEmpty();
         }
-    }
-
-    /** The key of a second session, which stays at the member without the right, shows that a TTL is over. */
-    @Test
-    @Tag("slow")
-    void aMemberDeletesNoKeyOfASessionThatHasMovedToAMemberWithTheRight() throws Exception {
-        Path clients = Files.createDirectory(folder.resolve("clients"));
-        Files.writeString(clients.resolve("app"), "of-app");
-        Access lagging = Access.of(null, clients, rules("b", ""), nanos::get);
-        try (var served = new ServedCoordinator(
-                ApiSettings.withAccess("c", "a", Access.of(null, clients, rules("a", ""))))) {
-            NativeApi other =
-                    served.another(ApiSettings.withAccess("c", "b", lagging), new AtomicBoolean(true));
-            Channel a = asApp(served.channel);
-            Channel b = asApp(served.connect(served.serve(other, 0).getPort()));
-            rules("b", "other");
-            lagging.refresh();
-            CreateSessionResponse moving = withBoundKey(a, "moves");
-            Received<AttachSessionResponse> left = attach(b, moving);
-            nextNotice(left);
-            AttachedSession moved = attached(a, moving);
-            left.cancel();
-            AttachedSession staying = attached(b, withBoundKey(a, "stays"));
-
-            AtomicLong sequence = new AtomicLong();
-            await().atMost(Duration.ofMinutes(1)).until(() -> {
-                moved.heartbeat(sequence.incrementAndGet());
-                staying.heartbeat(sequence.get());
-                return !exists(a, "stays");
-            });
-
-            assertThat(exists(a, "moves")).isTrue();
-            assertThat(served.defects()).isEmpty();
-        }
-    }
-
-    private static CreateSessionResponse withBoundKey(Channel member, String key) {
-        CreateSessionResponse session = SessionServiceGrpc.newBlockingStub(member)
-                .createSession(CreateSessionRequest.newBuilder().setTtl(Durations.fromSeconds(12)).build());
-        attach(member, session);
-        var commit = CommitRequest.newBuilder().setSessionId(session.getSessionId());
-        commit.addSuccessBuilder().getPutBuilder().setKey(key).setBoundSessionId(session.getSessionId());
-        assertThat(ValueServiceGrpc.newBlockingStub(member).commit(commit.build()).getSucceeded()).isTrue();
-        return session;
-    }
-
-    private static boolean exists(Channel member, String key) {
-        return ValueServiceGrpc.newBlockingStub(member)
-                .getValue(GetValueRequest.newBuilder().setKey(key).build()).getFound();
     }
 }
