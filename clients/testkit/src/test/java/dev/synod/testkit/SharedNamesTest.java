@@ -255,8 +255,6 @@ final class SharedNamesTest {
                 () -> values.get("@test/a"),
                 () -> values.get("@billing2/a"),
                 () -> values.put("@catalog/public/a", ONE),
-                () -> values.put("@inbox/_synod-group/g/replica-1", ONE),
-                () -> values.put("@default/_synod-job/", ONE),
                 () -> values.list(KeyRange.prefix("@catalog/")),
                 () -> values.list(KeyRange.between("@catalog/public/", "@catalog/~")),
                 () -> values.deleteAll(KeyRange.prefix("@inbox/")),

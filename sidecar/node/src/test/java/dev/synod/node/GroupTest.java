@@ -272,9 +272,9 @@ final class GroupTest {
         assertThatThrownBy(() -> control("orders", pause, 1)).hasMessageContaining("allowed: 0 to 0");
         assertThatThrownBy(() -> control("orders", GroupAction.GROUP_ACTION_UNSPECIFIED, 0))
                 .hasMessageContaining("allowed: 1 to 3");
-        assertThatThrownBy(() -> put("_synod-group/orders/plan", 1)).hasMessageContaining("only members");
+        assertThatThrownBy(() -> put("_synod-group/orders/plan", 1)).hasMessageContaining("records of");
         assertThatThrownBy(() -> ValueServiceGrpc.newBlockingStub(sidecar.channel).commit(commit.build()))
-                .hasMessageContaining("only members");
+                .hasMessageContaining("records of");
     }
 
     @Test
@@ -366,9 +366,9 @@ final class GroupTest {
             client.hold(++id, "'group':{'name':'%s'}".formatted(name));
             client.granted(id);
         }
-        put("_synod-group/a/replica-1-forged", 1);
-        put("_synod-group/bb/replica-1-forged", 1);
-        put("_synod-group/x", 1);
+        sidecar.store("_synod-group/a/replica-1-forged", new byte[1]);
+        sidecar.store("_synod-group/bb/replica-1-forged", new byte[1]);
+        sidecar.store("_synod-group/x", new byte[1]);
 
         assertThat(pages("", 1)).flatMap(ListGroupsResponse::getGroupsList)
                 .allMatch(group -> group.getReplicasCount() == 1).map(Group::getName)
@@ -381,7 +381,7 @@ final class GroupTest {
     void manyOtherValuesEndAPageInsteadOfStallingTheMember() throws Exception {
         join(connect("web"), "b", "0");
         for (int i = 0; i < 300; i++) {
-            put("_synod-group/a/other-" + i, 1);
+            sidecar.store("_synod-group/a/other-" + i, new byte[1]);
         }
 
         assertThat(pages("", 100)).map(ListGroupsResponse::getGroupsCount).containsExactly(0, 1);

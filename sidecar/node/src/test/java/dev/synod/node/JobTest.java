@@ -1,5 +1,6 @@
 package dev.synod.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -23,6 +24,7 @@ import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.job.JobRecord;
 import dev.synod.node.settings.Setting;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -224,11 +226,12 @@ final class JobTest {
     void theValuesOfOneTeamHideNoFailedJobOfAnother() throws Exception {
         run(connect().open("shop-0"), "shop/report", "FAILED");
         for (int i = 0; i < 10; i++) {
-            put(sidecar.channel, "_synod-job/billing/" + i, ByteString.copyFrom(new byte[1_000_000]));
+            sidecar.store("_synod-job/billing/" + i, new byte[1_000_000]);
         }
         for (int i = 0; i < 120; i++) { // more clients than the metric names, and more than an overview holds
-            put(sidecar.channel, "_synod-job/billing/%s/x".formatted(i), ByteString.copyFromUtf8(
-                    "synod-job 1\n%s\tUTC\t3600\t1\tc%sx\t1\t2".formatted("*".repeat(4_000), i)));
+            sidecar.store("_synod-job/billing/%s/x".formatted(i),
+                    "synod-job 1\n%s\tUTC\t3600\t1\tc%sx\t1\t2".formatted("*".repeat(4_000), i)
+                            .getBytes(UTF_8));
         }
 
         until(() -> metrics().contains("state=\"invalid\"} 10"));
@@ -387,8 +390,7 @@ final class JobTest {
     void theLeaderRemovesWhatADeletedJobHasLeft() throws Exception {
         run(connect().open("web"), "recent", "SUCCEEDED");
         delete(sidecar.channel, "recent");
-        put(sidecar.channel, "_synod-job/old",
-                ByteString.copyFromUtf8("synod-job 1\n\t\t3600\t0\t\t86400\t0"));
+        sidecar.store("_synod-job/old", "synod-job 1\n\t\t3600\t0\t\t86400\t0".getBytes(UTF_8));
         Predicate<String> exists = name -> ValueServiceGrpc.newBlockingStub(sidecar.channel)
                 .getValue(GetValueRequest.newBuilder().setKey("_synod-job/" + name).build()).getFound();
 
@@ -418,7 +420,7 @@ final class JobTest {
     @Test
     void aForeignValueStopsItsJobUntilItIsDeleted() throws Exception {
         HoldLines client = connect().open("web");
-        put(sidecar.channel, "_synod-job/report", ByteString.copyFromUtf8("mine"));
+        sidecar.store("_synod-job/report", "mine".getBytes(UTF_8));
 
         once(client, "report");
 
@@ -496,7 +498,9 @@ final class JobTest {
         assertThat(client.ended(1)).startsWith("PERMISSION_DENIED");
         List<Runnable> denied = List.of(() -> list(billing, ListJobsRequest.newBuilder()),
                 () -> delete(billing, "sales/report"),
-                () -> put(billing, "_synod-job/sales/report", ByteString.EMPTY),
+                () -> ValueServiceGrpc.newBlockingStub(billing).putValue(PutValueRequest.newBuilder()
+                        .setKey("_synod-job/sales/copy").setIfModRevision(0)
+                        .setValue(ByteString.copyFromUtf8(JobRecord.NONE.text())).build()),
                 () -> ValueServiceGrpc.newBlockingStub(billing)
                         .getValue(GetValueRequest.newBuilder().setKey("_synod-job/sales/report").build()));
         denied.forEach(call -> assertThatThrownBy(call::run).hasMessageStartingWith("PERMISSION_DENIED"));

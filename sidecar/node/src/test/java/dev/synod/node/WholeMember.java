@@ -1,8 +1,10 @@
 package dev.synod.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.util.Durations;
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CampaignRequest;
@@ -11,6 +13,7 @@ import dev.synod.coordination.v1.CreateSessionRequest;
 import dev.synod.coordination.v1.CreateSessionResponse;
 import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
+import dev.synod.member.Answer;
 import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.AttachedSession;
 import dev.synod.node.front.grpc.Received;
@@ -18,6 +21,10 @@ import dev.synod.node.loop.ThreadPause;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.settings.Settings;
+import dev.synod.state.Command;
+import dev.synod.state.Operation;
+import dev.synod.state.Reply;
+import dev.synod.state.Request;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
@@ -73,6 +80,13 @@ public final class WholeMember implements AutoCloseable {
             sidecar = agent;
         }
         channel = NettyChannelBuilder.forAddress("127.0.0.1", ports().ofNative()).usePlaintext().build();
+    }
+
+    /** Stores a value in the default namespace without the API, which refuses records. */
+    void store(String key, byte[] value) {
+        var put = Command.Commit.of(Request.NONE, new Operation.Put("default/" + key, Bytes.of(value)));
+        assertThat(node.coordinator().submit(put, Cluster.PATIENCE).join()).isInstanceOfSatisfying(
+                Answer.Replied.class, it -> assertThat(it.reply()).isInstanceOf(Reply.Committed.class));
     }
 
     /** The ports to which clients connect. */

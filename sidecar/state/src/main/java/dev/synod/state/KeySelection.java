@@ -47,6 +47,13 @@ public record KeySelection(List<KeyRange> parts) {
         return range.from().startsWith(NAMES_RECORDS, range.from().indexOf('/') + 1);
     }
 
+    /** Whether the selection of this range can contain a record. */
+    public static boolean selectsRecords(KeyRange range) {
+        String namespace = range.from().substring(0, range.from().indexOf('/') + 1);
+        return isRecord(range.from()) || hasRecords(range)
+                && RECORDS.stream().anyMatch(prefix -> range.contains(namespace + prefix));
+    }
+
     /** Whether a key, with its namespace, is among the records. */
     public static boolean isRecord(String key) {
         int start = key.indexOf('/') + 1;

@@ -84,6 +84,10 @@ final class JobCommandsTest {
         assertThat(halts).isEmpty();
     }
 
+    private void storeRecord(String job, String text) {
+        StoredValues.put(member, List.of("default/_synod-job/" + job), text);
+    }
+
     private static String socket(String sidecar) {
         return "unix://" + folder.resolve(sidecar);
     }
@@ -218,8 +222,7 @@ final class JobCommandsTest {
     void onceReportsAMissedTime() {
         String since2020 = "synod-job 1\n0 0 29 2 *\tUTC\t10\t1\tweb\t1577836800\t1582934400"
                 + "\t0\t0\t0\t\t0\t0\t0\t";
-        assertThat(Run.of("kv", "put", "_synod-job/missed", since2020, "--endpoint", socket("agent"))
-                .status()).isZero();
+        storeRecord("missed", since2020);
 
         Run run = run(
                 line(socket("agent"), "missed", "0 0 29 2 *", "--once --zone UTC --catch-up 10s", "true"));
@@ -347,7 +350,7 @@ final class JobCommandsTest {
 
     @Test
     void aForeignValueIsShownAsInvalid() {
-        assertThat(ask("kv put _synod-job/foreign text").status()).isZero();
+        storeRecord("foreign", "text");
 
         assertThat(ask("job list foreign").out()).containsPattern("foreign +- +invalid +-");
         assertThat(ask("job show foreign").out()).contains("delete the job");
@@ -492,7 +495,7 @@ final class JobCommandsTest {
 
     @Test
     void theLoopOutlastsAForeignValue() {
-        assertThat(ask("kv put _synod-job/repaired text").status()).isZero();
+        storeRecord("repaired", "text");
         Future<Run> replica = threads.submit(
                 () -> run(script(socket("agent"), "repaired", OFTEN, "--attempts 1", "note $$")));
         assertThat(once("repaired", "--attempts 1", "exit 0").status()).isEqualTo(1);

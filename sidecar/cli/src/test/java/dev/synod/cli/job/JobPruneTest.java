@@ -3,22 +3,16 @@ package dev.synod.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.synod.cli.Run;
-import dev.synod.coordination.v1.CommitRequest;
-import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.node.AgentNode;
 import dev.synod.node.core.Halt;
 import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import dev.synod.node.testing.LoopbackMember;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +34,6 @@ final class JobPruneTest {
     private final List<String> halts = new CopyOnWriteArrayList<>();
     private LoopbackMember member;
     private AgentNode agent;
-    private ManagedChannel channel;
 
     @BeforeEach
     void start() throws StartException {
@@ -50,12 +43,10 @@ final class JobPruneTest {
         agent = AgentNode.start(LoopbackMember.settings(folder.resolve("unused"), "agent", "127.0.0.1")
                 .with(Setting.FORM, "agent").with(Setting.MEMBERS, member.address(Setting.LISTEN_PEERS))
                 .with(Setting.NATIVE_SOCKET, folder.resolve("agent").toString()), halt);
-        channel = Grpc.newChannelBuilder(endpoint(), InsecureChannelCredentials.create()).build();
     }
 
     @AfterEach
     void stop() {
-        channel.shutdownNow();
         agent.close();
         member.close();
         assertThat(halts).isEmpty();
@@ -70,13 +61,8 @@ final class JobPruneTest {
     }
 
     private void put(String namespace, String prefix, int count, String text) {
-        var request = CommitRequest.newBuilder().setNamespace(namespace);
-        for (int i = 0; i < count; i++) {
-            request.addSuccessBuilder().getPutBuilder().setKey(prefix + i)
-                    .setValue(ByteString.copyFromUtf8(text));
-        }
-        ValueServiceGrpc.newBlockingStub(channel).withDeadlineAfter(1, TimeUnit.MINUTES)
-                .commit(request.build());
+        StoredValues.put(member,
+                IntStream.range(0, count).mapToObj(i -> namespace + "/" + prefix + i).toList(), text);
     }
 
     @Test

@@ -18,6 +18,7 @@ import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Methods;
+import dev.synod.node.rpc.RecordCheck;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.SidecarStatus;
 import io.grpc.ServerInterceptors;
@@ -75,7 +76,7 @@ public final class Agent implements ServedApi, AutoCloseable {
         all.add(forwarding.service(SessionServiceGrpc.getServiceDescriptor(), attachSession()));
         all.add(forwarding.service(LockServiceGrpc.getServiceDescriptor()));
         all.add(common.withoutCopies(forwarding.service(ElectionServiceGrpc.getServiceDescriptor())));
-        all.add(forwarding.service(ValueServiceGrpc.getServiceDescriptor()));
+        all.add(RecordCheck.around(forwarding.service(ValueServiceGrpc.getServiceDescriptor())));
         all.add(forwarding.service(JobServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(GroupServiceGrpc.getServiceDescriptor()));
         all.add(forwarding.service(AccessServiceGrpc.getServiceDescriptor()));

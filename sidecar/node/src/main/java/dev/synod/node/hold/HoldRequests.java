@@ -14,6 +14,7 @@ import dev.synod.group.ReplicaTimes;
 import dev.synod.job.JobRecord;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.NameCheck;
+import dev.synod.node.rpc.RecordCheck;
 import dev.synod.state.Limits;
 import dev.synod.state.Reply;
 import io.grpc.StatusRuntimeException;
@@ -92,7 +93,7 @@ final class HoldRequests {
             case LOCKS -> LockSetHold.refusal(request, session);
             case KEY -> request.getShared() || hasPermits
                     ? invalid("key", "is no lock; remove shared and permits")
-                    : null;
+                    : RecordCheck.refusalOfKey(request.getKey());
             case REGISTRATION -> refusalOfRegistration(request, session);
             case ELECTION -> request.getShared() || hasPermits
                     ? invalid("election", "has one leader; remove shared and permits")
@@ -125,7 +126,8 @@ final class HoldRequests {
             return invalid("previous_sessions", "has %s items; allowed: at most %s"
                     .formatted(registration.getPreviousSessionsCount(), PREVIOUS_SESSIONS_MAX));
         }
-        return refusalOfName("key", registration.getKey(), 0, session);
+        StatusRuntimeException ofRecord = RecordCheck.refusalOfKey(registration.getKey());
+        return ofRecord != null ? ofRecord : refusalOfName("key", registration.getKey(), 0, session);
     }
 
     private static @Nullable StatusRuntimeException refusalOfGroup(HoldRequest.Hold request,

@@ -7,6 +7,7 @@ import dev.synod.node.rpc.Backlog;
 import dev.synod.node.rpc.CommonApi;
 import dev.synod.node.rpc.LocalSessions;
 import dev.synod.node.rpc.Methods;
+import dev.synod.node.rpc.RecordCheck;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.rpc.SidecarStatus;
 import io.grpc.ServerServiceDefinition;
@@ -49,7 +50,7 @@ public final class NativeApi implements ServedApi {
         all.add(new SessionService(coordinator, calls, attachments, backlog, common.access()).bindService());
         all.add(new LockService(coordinator, calls, backlog).bindService());
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
-        all.add(new ValueService(coordinator, calls, backlog).bindService());
+        all.add(RecordCheck.around(new ValueService(coordinator, calls, backlog).bindService()));
         all.add(new JobService(calls).bindService());
         all.add(new GroupService(coordinator, calls, backlog).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());

@@ -11,14 +11,17 @@ import dev.synod.node.core.Turns;
 import dev.synod.node.rpc.CallTurn;
 import dev.synod.node.rpc.Errors;
 import dev.synod.node.rpc.NameCheck;
+import dev.synod.node.rpc.RecordCheck;
 import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Domain;
 import dev.synod.state.Fence;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyRange;
+import dev.synod.state.KeySelection;
 import dev.synod.state.Label;
 import dev.synod.state.Limits;
+import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import dev.synod.state.SessionKey;
@@ -213,13 +216,22 @@ final class RequestFields {
         };
     }
 
-    /** Reads a range of keys that must be set, so that an empty request cannot delete all keys. */
-    KeyRange rangeSet(Namespace namespace, String field, dev.synod.coordination.v1.KeyRange range) {
+    /** Reads the range of a deletion. It must be set, so that an empty request cannot delete all keys. */
+    List<Operation> deletions(Namespace namespace, String field, dev.synod.coordination.v1.KeyRange range) {
         if (range.getRangeCase() == dev.synod.coordination.v1.KeyRange.RangeCase.RANGE_NOT_SET) {
             invalid(field, """
                     is not set; set a key, bounds or a prefix. An empty prefix means the whole namespace""");
         }
-        return range(namespace, field, range);
+        KeyRange keys = range(namespace, field, range);
+        refuseRecords(field, keys);
+        return KeySelection.of(keys).deletions();
+    }
+
+    /** See {@link RecordCheck}. */
+    void refuseRecords(String field, KeyRange written) {
+        if (KeySelection.selectsRecords(written)) {
+            violation(ErrorReason.ERROR_REASON_NAME_INVALID, field, RecordCheck.refusal(field));
+        }
     }
 
     /** A range lies in one namespace, so both bounds must name the same one. */

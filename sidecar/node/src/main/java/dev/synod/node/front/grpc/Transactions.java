@@ -172,7 +172,8 @@ final class Transactions {
     }
 
     private Operation put(String field, dev.synod.coordination.v1.Operation.Put put) {
-        String key = fields.keyOfPut(namespace, field + ".key", put.getKey());
+        String key = fields.name(namespace, field + ".key", put.getKey());
+        fields.refuseRecords(field + ".key", KeyRange.of(key));
         keys.add(put.getKey());
         Bytes value = fields.value(field + ".value", put.getValue());
         return new Operation.Put(key, value,
@@ -183,7 +184,7 @@ final class Transactions {
         if (range.hasKey()) {
             keys.add(range.getKey());
         }
-        return KeySelection.of(fields.rangeSet(namespace, field, range)).deletions();
+        return fields.deletions(namespace, field, range);
     }
 
     private List<Operation.Range> read(String field, dev.synod.coordination.v1.Operation.Read read) {

@@ -216,11 +216,10 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
         calls.answer(out, fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
-            KeyRange range = fields.rangeSet(namespace, "range", request.getRange());
+            List<Operation> deletions = fields.deletions(namespace, "range", request.getRange());
             List<Fence> fences = fields.fences(namespace, request.getFencesList());
             Request of = fields.requestOrNone(request.getSessionId(), request.getRequest());
-            var command =
-                    new Command.Commit(of, List.of(), KeySelection.of(range).deletions(), List.of(), fences);
+            var command = new Command.Commit(of, List.of(), deletions, List.of(), fences);
             return calls.submit(fields, command, replied -> {
                 Reply.Committed committed = UnaryCalls.as(Reply.Committed.class, replied);
                 return DeleteRangeResponse.newBuilder()

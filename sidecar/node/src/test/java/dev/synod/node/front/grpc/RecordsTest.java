@@ -15,6 +15,7 @@ import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
+import dev.synod.job.JobRecord;
 import dev.synod.node.Form;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class RecordsTest {
 
     RecordsTest(Form form) {
         served = new ServedCoordinator(form);
-        RECORDS.forEach(key -> put(key, 1));
+        RECORDS.forEach(key -> served.store(key, new byte[1]));
         OTHERS.forEach(key -> put(key, 1));
     }
 
@@ -102,8 +103,17 @@ class RecordsTest {
     }
 
     @Test
-    void aRangeThatNamesTheRecordsDeletesThem() {
-        assertThat(delete(prefix("_synod-job/"))).isOne();
+    void aRecordOfAJobCanBeCopiedButNotReplaced() {
+        var copy = PutValueRequest.newBuilder().setKey("_synod-job/copy").setIfModRevision(0)
+                .setValue(ByteString.copyFromUtf8(JobRecord.NONE.text()));
+
+        long revision = served.values().putValue(copy.build()).getRevision();
+
+        for (var other : List.of(copy.clone().setIfModRevision(revision), copy.clone().clearIfModRevision(),
+                copy.clone().setKey("_synod-job/"), copy.clone().setKey("_synod-job/text").clearValue())) {
+            assertThat(Shown.of(() -> served.values().putValue(other.build())).reason())
+                    .isEqualTo("NAME_INVALID");
+        }
     }
 
     @Test
@@ -133,7 +143,7 @@ class RecordsTest {
         assertThat(watch.next().getCreated().getClusterId()).isNotEmpty();
         assertThat(nextChanges(watch)).isEqualTo(OTHERS);
 
-        RECORDS.forEach(key -> put(key, 2));
+        RECORDS.forEach(key -> served.store(key, new byte[2]));
         put("last", 1);
 
         assertThat(nextChanges(watch)).containsExactly("last");

@@ -3,6 +3,7 @@ package dev.synod.node.front.grpc;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.util.Durations;
+import dev.synod.bytes.Bytes;
 import dev.synod.coordination.v1.AttachSessionRequest;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.CreateSessionRequest;
@@ -19,6 +20,9 @@ import dev.synod.node.agent.AgentSettings;
 import dev.synod.node.rpc.ApiSettings;
 import dev.synod.node.rpc.ServedApi;
 import dev.synod.node.socket.Sockets;
+import dev.synod.state.Command;
+import dev.synod.state.Operation;
+import dev.synod.state.Request;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
@@ -225,6 +229,12 @@ public final class ServedCoordinator implements AutoCloseable {
 
     public ElectionServiceGrpc.ElectionServiceBlockingStub elections() {
         return ElectionServiceGrpc.newBlockingStub(channel);
+    }
+
+    /** Stores a value in the default namespace without the API, which refuses records. */
+    public void store(String key, byte[] value) {
+        var put = Command.Commit.of(Request.NONE, new Operation.Put("default/" + key, Bytes.of(value)));
+        coordinator.play(() -> coordinator.submit(put, Duration.ofMinutes(1)));
     }
 
     public ValueServiceGrpc.ValueServiceBlockingStub values() {

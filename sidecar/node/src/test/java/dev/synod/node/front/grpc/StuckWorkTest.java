@@ -1,8 +1,8 @@
 package dev.synod.node.front.grpc;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.synod.coordination.v1.AcquireLockRequest;
 import dev.synod.coordination.v1.BreakLockRequest;
 import dev.synod.coordination.v1.ClaimKind;
@@ -11,7 +11,6 @@ import dev.synod.coordination.v1.Fence;
 import dev.synod.coordination.v1.ListStuckWorkRequest;
 import dev.synod.coordination.v1.ListValuesRequest;
 import dev.synod.coordination.v1.OverviewServiceGrpc;
-import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ReportStuckWorkRequest;
 import dev.synod.coordination.v1.StuckWork;
 import dev.synod.coordination.v1.TrimSessionRequest;
@@ -123,9 +122,7 @@ final class StuckWorkTest {
     void aValueOfAnotherClientIsNoReport() {
         Fence export = lock("export");
         for (String text : List.of("LOCK 1 export", "nonsense")) {
-            served.values()
-                    .putValue(PutValueRequest.newBuilder().setKey("_synod-stuck/" + export.getFencingToken())
-                            .setValue(ByteString.copyFromUtf8(text)).build());
+            served.store("_synod-stuck/" + export.getFencingToken(), text.getBytes(UTF_8));
             assertThat(stuck("")).isEmpty();
         }
 

@@ -76,7 +76,8 @@ class ValueServiceTest {
     @Test
     void aCheckSaysWhetherAPrefixHasChangedAndIgnoresRecords() {
         long since = put("a/1", "");
-        long record = put("_synod-stuck/x", "");
+        served.store("_synod-stuck/x", new byte[0]);
+        long record = since + 1;
         var request = CheckValuesRequest.newBuilder()
                 .addCompares(Compare.newBuilder().setKey("").setPrefixUnchangedSince(since)).build();
 
