@@ -13,6 +13,8 @@ import dev.synod.state.StoredReplies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *   starts, and a queue grows, only while its namespace is within the share for locks.
  *   <li>The end of a run needs no share, and may use the whole reserve. If it had the same limits as the
  *   start, a run could start just below them, fail to store its outcome, and be repeated.
- *   <li>Separate teams have a share before they store anything, and their nodes count as values.
+ *   <li>Each separate team has a {@linkplain TeamShares guaranteed share}, in which its nodes count as
+ *   values. All others leave that space free. Their locks may still use half of the reserve.
  *   <li>Sessions and stored replies have no namespace. Once three quarters of the state are used, those of a
  *   Kubernetes namespace may only take a small part. Against the first rule, that also stops a session that
  *   does not acknowledge the replies to its deletions.
@@ -112,6 +115,7 @@ final class Admission {
     private void count(Admitted admitted, int sign) {
         memoryUnderWay += sign * admitted.growth.memoryBytes();
         bytesUnderWay += (long) sign * admitted.bytes;
+        context.shares.countUnderWay(admitted.growth, sign);
     }
 
     /** Why {@code command} does not fit into the state; null if it was added to the list. */
@@ -121,7 +125,8 @@ final class Admission {
         context.work.read(growth.memoryBytes() - 2L * command.length() - SMALL_BYTES);
         String ofTeam = reasonAgainstTeam(growth);
         String reason = ofTeam == null && growth.grows() ? reasonAgainst(growth, command.length()) : ofTeam;
-        if (reason == null || isRepeat(growth) || ofTeam == null && fitsAsJob(growth, command)) {
+        if (reason == null || isRepeat(growth) || ofTeam == null
+                && (fitsAsJob(growth, command) || fitsIntoGuaranteedShare(growth, command))) {
             next.add(admitted(growth, command));
             return null;
         }
@@ -159,6 +164,30 @@ final class Admission {
         return false;
     }
 
+    /** Locks and sessions of others may have taken a part of that share, so it can reach into the reserve. */
+    private boolean fitsIntoGuaranteedShare(Growth growth, Bytes command) {
+        return context.shares.covers(growth) && isBelow(Admission::forJobs, command.length(),
+                growth.memoryBytes());
+    }
+
+    /** Whether the state stays within a part of both its limits if it grows by this data and memory. */
+    private boolean isBelow(LongUnaryOperator part, long bytes, long memoryBytes) {
+        StateMachine state = context.state();
+        return state.bytes() + bytesUnderWay + bytes <= part.applyAsLong(state.bytesMax())
+                && state.memoryBytes() + memoryUnderWay + memoryBytes
+                        <= part.applyAsLong(Limits.memoryMax(state.bytesMax()));
+    }
+
+    /** Whether the state would exceed a part of its limits if the other teams used their shares too. */
+    private boolean endangersTeams(LongUnaryOperator part, Growth growth, int commandBytes) {
+        LongPredicate fits = kept -> isBelow(part, commandBytes + TeamShares.dataIn(kept),
+                growth.memoryBytes() + kept);
+        TeamShares shares = context.shares;
+        // The first test saves a look at each team while the state is far from full.
+        return shares.count() > 0 && !fits.test(shares.count() * shares.share())
+                && !fits.test(shares.keptFrom(growth.namespaces()));
+    }
+
     private boolean fitsAsJob(Growth growth, Bytes command) {
         if (command.length() > JOB_COMMAND_BYTES_MAX) {
             return false;
@@ -185,7 +214,7 @@ final class Admission {
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
         StateMachine state = context.state();
         boolean isOfStore = growth.kind() == Growth.Kind.CHECKED_BY_STORE;
-        if (isOfStore && (growth.namespaces().isEmpty() || context.separateTeams == 0)) {
+        if (isOfStore && context.shares.count() == 0) {
             return reasonAgainstStore(state);
         }
         long bytesMax = limitFor(growth, state.bytesMax());
@@ -207,8 +236,28 @@ final class Admission {
         double used = Math.max((double) bytes / bytesMax, (double) memory / memoryMax);
         boolean nearlyFull = isNearlyFull(bytes, state.historyBytes(), bytesMax)
                 || isNearlyFull(memory, state.historyMemoryBytes(), memoryMax);
-        int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
-        return nearlyFull ? reasonAgainstShares(growth, (long) (memory / used), sharesMax) : null;
+        long max = (long) (memory / used);
+        boolean keepsAlive = growth.kind() == Growth.Kind.KEEPS_ALIVE;
+        if (keepsAlive && growth.namespaces().isEmpty()) { // a session, without which no team can work
+            return null;
+        }
+        LongUnaryOperator part = keepsAlive ? Admission::forJobs : Admission::forValues;
+        if (endangersTeams(part, growth, commandBytes)) {
+            return """
+                    the rest of the state is kept for other teams, of which each can use %s bytes of memory; \
+                    delete values or nodes%s, or raise the size of the state""".formatted(context.shares.share(),
+                    growth.namespaces().isEmpty()
+                            ? ""
+                            : " in namespace \"" + growth.namespaces().getFirst() + '"');
+        }
+        return nearlyFull || isCrowded(part, growth, commandBytes)
+                ? reasonAgainstShares(growth, max, keepsAlive ? LOCK_SHARES_MAX : Integer.MAX_VALUE)
+                : null;
+    }
+
+    /** With many teams, guaranteed shares are small. So the last free eighth is for those who have little. */
+    private boolean isCrowded(LongUnaryOperator part, Growth growth, int commandBytes) {
+        return endangersTeams(whole -> part.applyAsLong(whole) / 8 * 7, growth, commandBytes);
     }
 
     private @Nullable String reasonAgainstTeam(Growth growth) {
@@ -216,7 +265,8 @@ final class Admission {
         long memoryMax = Limits.memoryMax(state.bytesMax());
         if (!isNearlyFull(state.bytes() + bytesUnderWay, state.historyBytes(), state.bytesMax())
                 && !isNearlyFull(state.memoryBytes() + memoryUnderWay, state.historyMemoryBytes(),
-                        memoryMax)) {
+                        memoryMax)
+                && !isCrowded(Admission::forJobs, growth, 0)) {
             return null;
         }
         long share = memoryMax / TEAM_PART;
@@ -273,11 +323,11 @@ final class Admission {
         StateMachine state = context.state();
         long own = state.memoryBytesOf(namespace);
         int namespaces = state.namespaces() + (own == 0 ? 1 : 0);
-        if (context.separateTeams > 0) {
+        if (context.shares.count() > 0) {
             own += state.storeMemoryBytesOf(namespace);
             // One more stands for all other clients, and for the next team. Hundreds of teams that store
             // nothing must not make the share tiny.
-            namespaces = Math.max(namespaces, Math.min(context.separateTeams + 1, IDLE_SHARES_MAX));
+            namespaces = Math.max(namespaces, Math.min(context.shares.count() + 1, IDLE_SHARES_MAX));
         }
         long share = max / Math.min(namespaces, sharesMax);
         if (namespaces == 1 || own + growth.memoryBytes() <= share) {

@@ -5,6 +5,7 @@ import dev.synod.state.CommandCodec;
 import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;
 import java.util.ArrayDeque;
+import java.util.List;
 
 /**
  * Limits the history of values on the leader. It proposes a compaction when revisions are older than the time
@@ -14,6 +15,8 @@ import java.util.ArrayDeque;
 final class HistoryKeeper extends Part {
     /** Time between two entries whose only effect is a comparison of digests. */
     private static final long COMPARE_NANOS = 1_000_000_000;
+
+    private static final long ADD_UP_NANOS = 100_000_000;
 
     private record Sample(long atNanos, long revision) {}
 
@@ -36,6 +39,9 @@ final class HistoryKeeper extends Part {
     private final Digests digests;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private int underWay;
+    /** The unused shares of teams, which history must leave free. It is too expensive to add up in each step. */
+    private long keptForTeams;
+    private long addUpAtNanos = Long.MIN_VALUE;
     private long compareAtNanos = Long.MIN_VALUE;
 
     HistoryKeeper(MemberContext context, Proposals proposals, Leases leases, Digests digests) {
@@ -62,11 +68,15 @@ final class HistoryKeeper extends Part {
                 && context.nowNanos() - samples.getFirst().atNanos() >= options.historyNanos()) {
             old = samples.removeFirst().revision();
         }
+        if (context.nowNanos() >= addUpAtNanos) {
+            addUpAtNanos = context.nowNanos() + ADD_UP_NANOS;
+            keptForTeams = context.shares.keptFrom(List.of());
+        }
         long revision = state.revision();
         long target = Math.max(old, revision - options.historyRevisions());
-        boolean large = fills(state.historyBytes(), state.bytes(), state.bytesMax());
+        boolean large = fills(state.historyBytes(), state.bytes() + TeamShares.dataIn(keptForTeams), state.bytesMax());
         long memoryMax = Limits.memoryMax(state.bytesMax());
-        if (large || fills(state.historyMemoryBytes(), state.memoryBytes(), memoryMax)) {
+        if (large || fills(state.historyMemoryBytes(), state.memoryBytes() + keptForTeams, memoryMax)) {
             target = Math.max(target, revision - (revision - state.compactedRevision()) / 2);
         }
         // Not one entry for each revision: compacts a tenth at a time, unless time or space requires more.

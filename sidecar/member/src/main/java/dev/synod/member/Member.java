@@ -20,6 +20,7 @@ import dev.synod.state.Validity;
 import dev.synod.state.registry.StoreRegistry;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -366,11 +367,11 @@ public final class Member {
     }
 
     /**
-     * Sets how many teams have their own Synod namespace. As the leader, the member keeps a share of the
-     * state for them, also before they store anything. Call it between steps.
+     * Sets the Synod namespaces of the teams that have their own. As the leader, the member keeps a share
+     * of the state for each, also before they store anything. Call it between steps.
      */
-    public void separateTeams(int count) {
-        context.separateTeams = count;
+    public void separateTeams(Set<String> namespaces) {
+        context.shares.set(namespaces);
     }
 
     /** The state as far as this member has applied it; to be read only, between steps. */

@@ -24,7 +24,7 @@ final class MemberContext {
     final Replica replica;
     final StepWork work;
     /** See {@link Member#separateTeams}. */
-    int separateTeams;
+    final TeamShares shares = new TeamShares(this);
 
     private final UUID cluster;
     private final Consumer<Effects> afterProtocol;

@@ -18,8 +18,14 @@ import dev.synod.state.tree.TreeCommand;
 import dev.synod.state.tree.TreeOperation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +40,14 @@ final class TeamSharesTest {
             new Cluster(1, MemberOptions.DEFAULT.knowing(Level.KNOWN, 0, 2 << 20));
     private final Cluster.Node node = cluster.leader();
     private int opened;
+
+    /** The teams are greedy, modest, and then team-2 and so on. */
+    private List<String> separate(int count) {
+        List<String> teams = Stream.concat(Stream.of("greedy", "modest"),
+                IntStream.range(2, count).mapToObj(i -> "team-" + i)).limit(count).toList();
+        node.member.separateTeams(Set.copyOf(teams));
+        return teams;
+    }
 
     private Reply open(String team, int moreLabels) {
         List<Label> labels = new ArrayList<>();
@@ -87,13 +101,85 @@ final class TeamSharesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3, 300})
     void valuesLocksAndSessionsOfOneTeamLeaveSpaceForAnother(int teams) {
-        node.member.separateTeams(teams);
+        separate(teams);
         long session = session("greedy");
 
         assertThat(fill(i -> put("greedy/" + i))).contains("namespace \"greedy\"");
         assertThat(fill(i -> lock(session, "greedy/" + "x".repeat(200) + i))).contains("\"greedy\"");
         assertThat(fill(_ -> open("greedy", Limits.LABELS_MAX - 1))).contains("sessions of", "greedy");
         assertAnotherTeamWorks();
+    }
+
+    /** The guaranteed share in bytes of large values, less one value and the overhead of each. */
+    private static long guaranteed(int teams) {
+        return (long) (0.95 * (2 << 20) * 1.5 * 7 / 8 * 3 / 8 / Math.max(2, teams) * 3 / 4) - 2 * LARGE;
+    }
+
+    /** The model: a team that has stored less than its guaranteed share is never refused. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void eachTeamCanUseItsShareWhateverTheOthersHaveStoredFirst(long seed) {
+        var random = new Random(seed);
+        List<String> teams = new ArrayList<>(separate(2 + random.nextInt(5)));
+        int count = teams.size();
+        long session = session("anybody");
+        var names = new AtomicLong();
+        var changes = new AtomicLong();
+        create(session, changes.incrementAndGet(), "/teams");
+        teams.forEach(team -> create(session, changes.incrementAndGet(), "/teams/" + team));
+        teams.add("no-team");
+        Collections.shuffle(teams, random);
+
+        for (String team : teams) {
+            long stored = 0;
+            for (Reply reply = null; !(reply instanceof Reply.Refused); stored += LARGE) {
+                String name = "/" + names.incrementAndGet();
+                if (random.nextInt(4) > 0) {
+                    reply = put(team + name);
+                } else {
+                    reply = create(session, changes.get() + 1, team.equals("no-team") ? name : "/teams/" + team + name);
+                    changes.addAndGet(reply instanceof Reply.Refused ? 0 : 1);
+                }
+            }
+            if (!team.equals("no-team")) {
+                assertThat(stored).as("%s of %s", team, teams).isGreaterThan(guaranteed(count));
+            }
+        }
+    }
+
+    @Test
+    void locksAndSessionsOfOneTeamLeaveTheSharesOfTheOthers() {
+        List<String> teams = separate(3);
+        long session = session("greedy");
+        fill(i -> lock(session, "greedy/" + "x".repeat(200) + i));
+        fill(_ -> open("greedy", Limits.LABELS_MAX - 1));
+
+        for (String team : teams.subList(1, 3)) {
+            fill(i -> put(team + "/" + i));
+            assertThat(node.member.state().memoryBytesOf(team) * 3 / 4).isGreaterThan(guaranteed(3));
+        }
+    }
+
+    @Test
+    void valuesOfOneTeamAndLocksOfSeveralLeaveTheShareOfTheLast() {
+        List<String> teams = separate(5);
+        long session = session("greedy");
+        fill(i -> put("greedy/" + i));
+        teams.subList(2, 5).forEach(team -> fill(i -> lock(session, team + "/" + "x".repeat(200) + i)));
+
+        fill(i -> put("modest/" + i));
+
+        assertThat(node.member.state().memoryBytesOf("modest") * 3 / 4).isGreaterThan(guaranteed(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void oneTeamCanUseMostOfTheState(int teams) {
+        separate(teams);
+
+        fill(i -> put("greedy/" + i));
+
+        assertThat(node.member.state().bytes()).isGreaterThan((2 << 20) / 2);
     }
 
     @Test
@@ -104,7 +190,7 @@ final class TeamSharesTest {
 
     @Test
     void nodesCountTowardsTheShareOfTheirTeam() {
-        node.member.separateTeams(3);
+        separate(3);
         long session = session("greedy");
         create(session, 1, "/teams");
         create(session, 2, "/teams/greedy");

@@ -181,7 +181,7 @@ public final class Node implements Running {
                 forApplications.access().admit(security.teams());
                 Member member = host.coordinator().member();
                 if (member != null) {
-                    member.separateTeams(security.teams().separate().size());
+                    member.separateTeams(security.teams().separate());
                 }
             }, REVIEW.toNanos(), REVIEW.toNanos(), TimeUnit.NANOSECONDS);
             host.started().join();

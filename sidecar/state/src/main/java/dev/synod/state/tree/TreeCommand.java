@@ -86,10 +86,9 @@ public sealed interface TreeCommand extends StoreCommand {
                 }
             }
             teams.remove("");
-            if (teams.isEmpty()) {
-                return enlarges ? Growth.CHECKED_BY_STORE : null;
-            }
-            return new Growth(Request.NONE, List.copyOf(teams), Growth.Kind.CHECKED_BY_STORE, bytes);
+            return enlarges
+                    ? new Growth(Request.NONE, List.copyOf(teams), Growth.Kind.CHECKED_BY_STORE, bytes)
+                    : null;
         }
 
         private static int dataBytes(TreeOperation operation) {
