@@ -21,7 +21,7 @@ public final class RestoredJobs {
     public static final String NOTE_KEY = JobRecord.KEY_PREFIX;
 
     private static final String MAY_HAVE_RUN =
-            "this may have run before the cluster was restored; check that before you repeat it";
+            "this may have run before the cluster was restored or created; check that before you repeat it";
     private static final String MAY_BE_DONE =
             "this may have been completed before the cluster was restored; check that before you repeat it";
 

@@ -7,7 +7,6 @@ import dev.synod.coordination.v1.GetLockRequest;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.WatchLockRequest;
 import dev.synod.coordination.v1.WatchLockResponse;
-import dev.synod.node.access.Access;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.front.grpc.ServedCoordinator;
 import dev.synod.node.front.grpc.Shown;
@@ -37,9 +36,7 @@ final class ConnectionsTest {
     private static final int MAX = 6;
 
     private final ServedCoordinator served =
-            new ServedCoordinator(new ApiSettings("c", "m", Access.toAll(null),
-                    Duration.ofSeconds(5),
-                    new CallLimits(BUSY, 2 * BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20,
+            new ServedCoordinator(ApiSettings.of("c", "m", null).with(new CallLimits(BUSY, 2 * BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20,
                             8 << 20,
                             12 << 20, Duration.ofSeconds(5))));
     private Server server;

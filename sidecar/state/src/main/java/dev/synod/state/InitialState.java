@@ -19,6 +19,11 @@ public record InitialState(int level, long revision) {
     /** The highest level of this build, with small revisions. Each such cluster issues the same tokens. */
     public static final InitialState FROM_ONE = new InitialState(Level.KNOWN, 1);
 
+    /** In 2020, before any cluster was created. */
+    private static final long FIRST_MILLIS = 1_600_000_000_000L;
+    /** How far the clock of the creator of a cluster may be ahead of that of a member. */
+    private static final long SKEW_MILLIS_MAX = 86_400_000;
+
     /** @throws IllegalArgumentException with the value and what is allowed */
     public InitialState {
         if (level < Level.FIRST || level > Level.KNOWN) {
@@ -35,6 +40,15 @@ public record InitialState(int level, long revision) {
      */
     public static InitialState ofClock(long nowMillis) {
         return new InitialState(Level.KNOWN, nowMillis * 1_000);
+    }
+
+    /**
+     * The time at which a cluster with this revision was created at the latest, if it has started at
+     * {@link #ofClock}. A million changes move it by a second. It is 0 for a revision that is clearly no time.
+     */
+    public static long createdMillis(long revision, long nowMillis) {
+        long millis = revision / 1_000;
+        return millis < FIRST_MILLIS || millis > nowMillis + SKEW_MILLIS_MAX ? 0 : Math.min(millis, nowMillis);
     }
 
     /** Turns a state without entries into this one, and returns its snapshot. */

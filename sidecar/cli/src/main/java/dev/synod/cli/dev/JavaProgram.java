@@ -93,6 +93,9 @@ final class JavaProgram {
         if (member.dialed() == member.ports().peers()) { // peers find no secret for the proxies of a test
             arguments.add("--owner-only");
         }
+        if (!state.isKept()) {
+            arguments.add("--run-earlier-times");
+        }
         return arguments;
     }
 

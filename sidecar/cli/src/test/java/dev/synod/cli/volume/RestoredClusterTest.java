@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -59,6 +61,29 @@ final class RestoredClusterTest {
 
     private List<String> runs() throws Exception {
         return Files.readAllLines(folder.resolve("runs"));
+    }
+
+    @Test
+    void aNewClusterRunsATimeFromBeforeItsCreationOnlyAfterATrigger() throws Exception {
+        Settings settings = settings("new").with(Setting.RUN_EARLIER_TIMES, "false");
+        try (LoopbackMember member = LoopbackMember.alone(settings, halt)) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> member.node().status().ready());
+            endpoint = member.address(Setting.LISTEN_NATIVE);
+
+            runOnce(1);
+
+            assertThat(folder.resolve("runs")).doesNotExist();
+            Matcher advice = Pattern.compile("--for (\\S+)")
+                    .matcher(ask("job", "show", "report", "--namespace", "billing").out());
+            assertThat(advice.find()).isTrue();
+            assertThat(ask("job", "trigger", "report", "--namespace", "billing", "--for", advice.group(1))
+                    .status()).isZero();
+            runOnce(0);
+            assertThat(runs()).hasSize(1);
+
+            Run later = ask("job", "run", "soon", "--schedule", "@every 2s", "--once", "--", "true");
+            assertThat(later.status()).as(later.err()).isZero();
+        }
     }
 
     @Test

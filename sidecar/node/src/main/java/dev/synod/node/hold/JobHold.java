@@ -11,6 +11,7 @@ import dev.synod.claim.Standing;
 import dev.synod.coordination.v1.AttachSessionResponse;
 import dev.synod.coordination.v1.ClaimKind;
 import dev.synod.coordination.v1.GetValueRequest;
+import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.HoldRequest;
 import dev.synod.coordination.v1.HoldResponse;
 import dev.synod.coordination.v1.JobSpec;
@@ -139,23 +140,34 @@ final class JobHold extends Hold implements JobOwner {
     @Override
     public Runnable read(Consumer<Value> answered, Consumer<CallError> failed) {
         List<Runnable> calls = new ArrayList<>(2);
-        calls.add(get(stream.session().namespace(), key(), value -> {
-            if (value.revision() != 0 || waitNanos() == Claim.UNLIMITED) {
-                answered.accept(value);
+        calls.add(get(stream.session().namespace(), key(), record -> {
+            if (record.getFound() || waitNanos() == Claim.UNLIMITED) {
+                answered.accept(new Value(textOf(record), record.getValue().getModRevision()));
             } else {
                 calls.add(get(RestoredJobs.NOTE_NAMESPACE, RestoredJobs.NOTE_KEY,
-                        note -> answered.accept(new Value(note.text(), 0)), failed));
+                        note -> answered.accept(new Value(textOfNote(note), 0)), failed));
             }
         }, failed));
         return () -> calls.forEach(Runnable::run);
     }
 
-    private Runnable get(String namespace, String key, Consumer<Value> answered, Consumer<CallError> failed) {
+    private static String textOf(GetValueResponse found) {
+        return found.getValue().getValue().toStringUtf8();
+    }
+
+    /** A new cluster may replace an earlier one, so it counts as restored from an empty backup. */
+    private static String textOfNote(GetValueResponse note) {
+        return note.getFound() || note.getCreatedMillis() == 0
+                ? textOf(note)
+                : RestoredJobs.note(note.getCreatedMillis() / 1_000).text();
+    }
+
+    private Runnable get(String namespace, String key, Consumer<GetValueResponse> answered,
+            Consumer<CallError> failed) {
         var get = GetValueRequest.newBuilder().setNamespace(namespace).setKey(key);
         return call(ValueServiceGrpc.getGetValueMethod(), get.build(), false, found -> {
             compareClocks(found.getMemberMillis());
-            answered.accept(
-                    new Value(found.getValue().getValue().toStringUtf8(), found.getValue().getModRevision()));
+            answered.accept(found);
         }, failure -> failed.accept(ClaimCalls.error(failure)));
     }
 

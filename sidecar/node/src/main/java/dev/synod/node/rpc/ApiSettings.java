@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param access the clients and their rights
  * @param unaryTimeout timeout of a unary call without a deadline; 5 s by default
  * @param limits limits of connections and calls
+ * @param runsEarlierTimes whether a new job may run a planned time from before the creation of the cluster
  */
 public record ApiSettings(
         String clusterName,
         String memberName,
         Access access,
         Duration unaryTimeout,
-        CallLimits limits) {
+        CallLimits limits,
+        boolean runsEarlierTimes) {
     /** Maximum size of a request in bytes: 1.5 MiB, which is enough for a value of 1 MiB. */
     public static final int REQUEST_BYTES_MAX = 3 << 19;
 
@@ -36,11 +38,17 @@ public record ApiSettings(
 
     /** The default settings with these access rules. */
     public static ApiSettings withAccess(String clusterName, String memberName, Access access) {
-        return new ApiSettings(clusterName, memberName, access, Duration.ofSeconds(5), CallLimits.DEFAULT);
+        return new ApiSettings(clusterName, memberName, access, Duration.ofSeconds(5), CallLimits.DEFAULT,
+                false);
     }
 
     /** These settings with other limits. */
     public ApiSettings with(CallLimits other) {
-        return new ApiSettings(clusterName, memberName, access, unaryTimeout, other);
+        return new ApiSettings(clusterName, memberName, access, unaryTimeout, other, runsEarlierTimes);
+    }
+
+    /** These settings with another {@link #runsEarlierTimes}. */
+    public ApiSettings runningEarlierTimes(boolean runs) {
+        return new ApiSettings(clusterName, memberName, access, unaryTimeout, limits, runs);
     }
 }

@@ -156,6 +156,9 @@ public enum Setting {
     UPGRADE_AFTER(new Kind.SpanOrNever(new Kind.Span(0, 604_800_000)), "10m", """
             how long all members must run a release with newer formats before the cluster uses them; until \
             then the cluster can go back to the previous release"""),
+    RUN_EARLIER_TIMES(new Kind.Flag(), "false", """
+            let a new job run a planned time from before the creation of the cluster, although an earlier \
+            cluster may have run it; temporary clusters for tests do that"""),
     SNAPSHOT_ENTRIES(new Kind.OrAuto(new Kind.Whole(100, 10_000_000)), Kind.OrAuto.AUTO, """
             number of entries between two snapshots; auto is about 10000, and grows with the state"""),
     SNAPSHOT_BYTES(new Kind.OrAuto(new Kind.Size(64 << 10, 1 << 30)), Kind.OrAuto.AUTO, """

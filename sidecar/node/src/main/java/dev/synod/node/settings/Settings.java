@@ -434,6 +434,7 @@ public final class Settings {
     public ApiSettings api() throws StartException {
         Access access = Access.of(path(Setting.TOKEN_FILE), path(Setting.CLIENT_TOKENS),
                 path(Setting.ACCESS_FILE));
-        return ApiSettings.withAccess(text(Setting.CLUSTER_NAME), memberName(), access);
+        return ApiSettings.withAccess(text(Setting.CLUSTER_NAME), memberName(), access)
+                .runningEarlierTimes(flag(Setting.RUN_EARLIER_TIMES));
     }
 }

@@ -87,6 +87,7 @@ public final class LoopbackMember implements AutoCloseable {
                 .with(Setting.VOLUME, volume.toString())
                 .with(Setting.MEMBER_NAME, name)
                 .with(Setting.INSECURE_PEERS, "true")
+                .with(Setting.RUN_EARLIER_TIMES, "true")
                 .with(Setting.SEGMENT_BYTES, "1MiB");
         for (Setting listener : LISTENERS) {
             settings = settings.with(listener, host + ":0");

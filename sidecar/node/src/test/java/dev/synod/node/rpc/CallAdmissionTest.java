@@ -76,7 +76,7 @@ class CallAdmissionTest {
     }
 
     private static ApiSettings limits(int sessions, int watches) {
-        return new ApiSettings("c", "m", Access.toAll(null), Duration.ofSeconds(5), new CallLimits(
+        return ApiSettings.of("c", "m", null).with(new CallLimits(
                 1_024, 2_048, sessions, watches, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20, 8 << 20,
                 12 << 20,
                 Duration.ofSeconds(5)));

@@ -339,9 +339,7 @@ class CallStreamTest {
     /** Has memory for only a few large responses. */
     private void serveLargeValue(java.time.Duration unreadMax) {
         served.close();
-        served = new ServedCoordinator(form, new ApiSettings("c", "m", Access.toAll(null),
-                java.time.Duration.ofSeconds(5),
-                new CallLimits(1_024, 2_048, 32, 256, 100, 1_000, 1_000, 4 << 20,
+        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 2_048, 32, 256, 100, 1_000, 1_000, 4 << 20,
                         8 << 20, 4 << 20, 8 << 20, 4 * LARGE, unreadMax)));
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());

@@ -50,7 +50,8 @@ public final class NativeApi implements ServedApi {
         all.add(new SessionService(coordinator, calls, attachments, backlog, common.access()).bindService());
         all.add(new LockService(coordinator, calls, backlog).bindService());
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
-        all.add(RecordCheck.around(new ValueService(coordinator, calls, backlog).bindService()));
+        all.add(RecordCheck.around(
+                new ValueService(coordinator, calls, backlog, settings.runsEarlierTimes()).bindService()));
         all.add(new JobService(calls).bindService());
         all.add(new GroupService(coordinator, calls, backlog).bindService());
         all.add(new AccessService(settings.access(), calls).bindService());

@@ -31,6 +31,7 @@ import dev.synod.node.rpc.SessionKeyFilter;
 import dev.synod.state.Command;
 import dev.synod.state.Compare;
 import dev.synod.state.Fence;
+import dev.synod.state.InitialState;
 import dev.synod.state.KeyRange;
 import dev.synod.state.KeySelection;
 import dev.synod.state.KeyValue;
@@ -51,8 +52,10 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     private final Coordinator coordinator;
     private final UnaryCalls calls;
     private final Backlog backlog;
+    private final boolean runsEarlierTimes;
 
-    ValueService(Coordinator coordinator, UnaryCalls calls, Backlog backlog) {
+    ValueService(Coordinator coordinator, UnaryCalls calls, Backlog backlog, boolean runsEarlierTimes) {
+        this.runsEarlierTimes = runsEarlierTimes;
         this.coordinator = coordinator;
         this.calls = calls;
         this.backlog = backlog;
@@ -74,9 +77,12 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
                 for (KeyValue value : ranged.found().values()) {
                     response.setFound(true).setValue(Views.value(namespace, value, fields.keyFilter()));
                 }
-                return isOfJob
-                        ? response.setMemberMillis(System.currentTimeMillis()).build()
-                        : response.build();
+                if (isOfJob) {
+                    long now = System.currentTimeMillis();
+                    response.setMemberMillis(now).setCreatedMillis(
+                            runsEarlierTimes ? 0 : InitialState.createdMillis(state.revision(), now));
+                }
+                return response.build();
             });
         });
     }
