@@ -26,7 +26,7 @@ import picocli.CommandLine;
 /** This build accepts the command lines of each release, and restores from the stores that it wrote. */
 final class ReleasedTest {
     static final List<String> RELEASES = List.of("ac45f682", "9220f511", "53940700", "7e443b3d", "e93c0fa3",
-            "4c9633d1", "355fc7c7", "735b8ddfe");
+            "4c9633d1", "355fc7c7", "735b8ddfe", "ec92cc28e");
 
     @TempDir private Path folder = Path.of("");
 

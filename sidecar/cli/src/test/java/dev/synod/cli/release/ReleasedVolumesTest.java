@@ -36,13 +36,14 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Tag("slow")
 final class ReleasedVolumesTest {
     static final List<String> SAMPLES = List.of("a1d1031/volumes", "54ddacb3/volumes",
-            "54ddacb3/volumes-level-3", "ac45f682/volumes", "735b8ddfe/volumes-encrypted");
+            "54ddacb3/volumes-level-3", "ac45f682/volumes", "ec92cc28e/volumes-encrypted");
     static final List<String> MORE_SAMPLES = List.of("54ddacb3/volumes-encrypted", "54ddacb3/volumes-level-2",
             "ac45f682/volumes-encrypted", "9220f511/volumes", "9220f511/volumes-encrypted",
             "53940700/volumes", "53940700/volumes-encrypted", "7e443b3d/volumes",
             "7e443b3d/volumes-encrypted", "e93c0fa3/volumes", "e93c0fa3/volumes-encrypted",
             "4c9633d1/volumes", "4c9633d1/volumes-encrypted", "355fc7c7/volumes",
-            "355fc7c7/volumes-encrypted", "735b8ddfe/volumes");
+            "355fc7c7/volumes-encrypted", "735b8ddfe/volumes", "735b8ddfe/volumes-encrypted",
+            "ec92cc28e/volumes");
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @TempDir private Path folder = Path.of("");
