@@ -26,9 +26,9 @@ type Batch struct {
 
 // Batches yields each change of the keys with a prefix once and in order, also after an outage. After
 // [Client.List], pass its revision + 1. With 0, this call waits for the cluster, and the loop gets every write that
-// begins after it. It ends with an error as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no longer
-// has the next changes, or was created again. If fromRevision is later than the next revision of the cluster, the reason
-// is REVISION_FUTURE.
+// begins after it. It ends with an error as [Client.Watch] does, or with [ErrRevisionCompacted] if the cluster no
+// longer has the next changes, or was created again. If fromRevision is later than the next revision of the cluster,
+// the reason is REVISION_FUTURE.
 func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64) iter.Seq2[Batch, error] {
 	// This read waits for the sidecar, and reports a lasting failure.
 	probe := func(ctx context.Context) (*pb.ListValuesResponse, error) {

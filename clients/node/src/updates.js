@@ -122,7 +122,8 @@ export class Attempts {
   }
 
   /**
-   * Resolves to whether the writes were stored. A commit cannot compare a prefix with a compacted revision, but a check can.
+   * Resolves to whether the writes were stored. A commit cannot compare a prefix with a compacted revision, but a check
+   * can.
    * @param {object[]} compares
    * @param {(compares: object[]) => Promise<{ succeeded: boolean }>} send
    */
@@ -131,7 +132,8 @@ export class Attempts {
       if (commits === COMMITS_MAX || !compares.some((each) => "prefixUnchangedSince" in each)) return false;
       const { succeeded, revision } = await this.#call("CheckValues", { compares });
       if (!succeeded) return false;
-      compares = compares.map((each) => ("prefixUnchangedSince" in each ? { ...each, prefixUnchangedSince: revision } : each));
+      const since = { prefixUnchangedSince: revision };
+      compares = compares.map((each) => ("prefixUnchangedSince" in each ? { ...each, ...since } : each));
     }
     return true;
   }

@@ -250,7 +250,8 @@ export class Values {
       const isInTurn = await attempts.claim(attempt.keys);
       attempt.checkCalls();
       if (!isInTurn) return OUTDATED;
-      const succeeded = await attempts.commit(compares, (now) => this.#write("Commit", { compares: now, success }, fencing));
+      const succeeded = await attempts.commit(compares, (now) =>
+        this.#write("Commit", { compares: now, success }, fencing));
       const message = "Others always changed the keys of the transaction first, so it has stored nothing. Try again, or raise timeoutMs.";
       return succeeded ? result : new Conflict(new SynodError(message, "REVISION_MISMATCH"));
     });

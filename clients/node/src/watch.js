@@ -77,8 +77,8 @@ export async function* views(messages) {
 }
 
 /**
- * Yields the changes of each revision, and keeps the position at which the next stream must begin. Each stream begins with
- * undefined.
+ * Yields the changes of each revision, and keeps the position at which the next stream must begin. Each stream begins
+ * with undefined.
  * @param {AsyncIterable<any>} messages
  * @param {{ next: bigint, clusterId: string }} position
  */

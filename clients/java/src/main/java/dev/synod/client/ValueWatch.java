@@ -35,7 +35,9 @@ final class ValueWatch implements Watch {
     private String clusterId = "";
     private volatile boolean hasBroken;
 
-    /** @param onBroken runs when a stream has failed, after the listener has had the messages of that stream */
+    /**
+     * @param onBroken runs when a stream has failed, after the listener has had the messages of that stream
+     */
     ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Runnable onBroken,
             Callbacks.Queue queue) {
         this.onBroken = onBroken;

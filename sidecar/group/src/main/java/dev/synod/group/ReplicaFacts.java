@@ -60,7 +60,9 @@ public record ReplicaFacts(Standing standing, Obstacle obstacle, int limit, int 
     /** The blocks of these shards have failed with this error. */
     public record Failure(BitSet shards, String error) {}
 
-    /** The constants fill fields that stored records have, but nobody uses. Later releases may append more. */
+    /**
+     * The constants fill fields that stored records have, but nobody uses. Later releases may append more.
+     */
     Bytes encode() {
         var none = new BitSet();
         var out = new ByteWriter(96);

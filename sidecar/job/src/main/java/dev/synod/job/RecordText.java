@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This build writes version 2. Version 1 has the same fields, or only the first ones if release 0.4.0 has
  * stored it.
  *
- * <p>Two oddities remain because the last release reads the same columns. A run has its outcome twice, and the
- * first one counts only in a short line. A trigger for a past time waits with the id 0, and has
- * {@code past=ID,TIME} at the end of the line.
+ * <p>Two oddities remain because the last release reads the same columns. A run has its outcome twice, and
+ * the first one counts only in a short line. A trigger for a past time waits with the id 0, and has {@code
+ * past=ID,TIME} at the end of the line.
  */
 final class RecordText {
     private static final String FIRST_FORMAT = "synod-job 1";

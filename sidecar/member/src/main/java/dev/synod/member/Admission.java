@@ -245,7 +245,8 @@ final class Admission {
         if (endangersTeams(part, growth, commandBytes)) {
             return """
                     the rest of the state is kept for other teams, of which each can use %s bytes of memory; \
-                    delete values or nodes%s, or raise the size of the state""".formatted(context.shares.share(),
+                    delete values or nodes%s, or raise the size of the state""".formatted(
+                    context.shares.share(),
                     growth.namespaces().isEmpty()
                             ? ""
                             : " in namespace \"" + growth.namespaces().getFirst() + '"');

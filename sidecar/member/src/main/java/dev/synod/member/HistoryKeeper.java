@@ -39,7 +39,9 @@ final class HistoryKeeper extends Part {
     private final Digests digests;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private int underWay;
-    /** The unused shares of teams, which history must leave free. It is too expensive to add up in each step. */
+    /**
+     * The unused shares of teams, which history must leave free. It is too expensive to add up in each step.
+     */
     private long keptForTeams;
     private long addUpAtNanos = Long.MIN_VALUE;
     private long compareAtNanos = Long.MIN_VALUE;
@@ -74,7 +76,8 @@ final class HistoryKeeper extends Part {
         }
         long revision = state.revision();
         long target = Math.max(old, revision - options.historyRevisions());
-        boolean large = fills(state.historyBytes(), state.bytes() + TeamShares.dataIn(keptForTeams), state.bytesMax());
+        boolean large = fills(state.historyBytes(), state.bytes() + TeamShares.dataIn(keptForTeams),
+                state.bytesMax());
         long memoryMax = Limits.memoryMax(state.bytesMax());
         if (large || fills(state.historyMemoryBytes(), state.memoryBytes() + keptForTeams, memoryMax)) {
             target = Math.max(target, revision - (revision - state.compactedRevision()) / 2);

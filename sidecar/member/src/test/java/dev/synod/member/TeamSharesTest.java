@@ -22,7 +22,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,22 +122,25 @@ final class TeamSharesTest {
         List<String> teams = new ArrayList<>(separate(2 + random.nextInt(5)));
         int count = teams.size();
         long session = session("anybody");
-        var names = new AtomicLong();
-        var changes = new AtomicLong();
-        create(session, changes.incrementAndGet(), "/teams");
-        teams.forEach(team -> create(session, changes.incrementAndGet(), "/teams/" + team));
+        long names = 0;
+        long changes = 0;
+        create(session, ++changes, "/teams");
+        for (String team : teams) {
+            create(session, ++changes, "/teams/" + team);
+        }
         teams.add("no-team");
         Collections.shuffle(teams, random);
 
         for (String team : teams) {
             long stored = 0;
             for (Reply reply = null; !(reply instanceof Reply.Refused); stored += LARGE) {
-                String name = "/" + names.incrementAndGet();
+                String name = "/" + ++names;
                 if (random.nextInt(4) > 0) {
                     reply = put(team + name);
                 } else {
-                    reply = create(session, changes.get() + 1, team.equals("no-team") ? name : "/teams/" + team + name);
-                    changes.addAndGet(reply instanceof Reply.Refused ? 0 : 1);
+                    reply = create(session, changes + 1,
+                            team.equals("no-team") ? name : "/teams/" + team + name);
+                    changes += reply instanceof Reply.Refused ? 0 : 1;
                 }
             }
             if (!team.equals("no-team")) {

@@ -36,7 +36,9 @@ final class ConnectionsTest {
     private static final int MAX = 6;
 
     private final ServedCoordinator served =
-            new ServedCoordinator(ApiSettings.of("c", "m", null).with(new CallLimits(BUSY, 2 * BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20, 4 << 20,
+            new ServedCoordinator(ApiSettings.of("c", "m", null)
+                    .with(new CallLimits(BUSY, 2 * BUSY, 32, 256, 4_096, 16_384, 1_000, 1 << 20, 8 << 20,
+                            4 << 20,
                             8 << 20,
                             12 << 20, Duration.ofSeconds(5))));
     private Server server;

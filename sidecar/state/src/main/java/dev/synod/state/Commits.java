@@ -60,9 +60,10 @@ final class Commits {
 
     /** See {@link StateMachine#holdAll}. */
     boolean areKnownToHold(List<Compare> compares) {
-        return compares.stream().allMatch(compare -> compare instanceof Compare.Unchanged(var range, var since)
-                ? values.isKnownUnchanged(range, since)
-                : holds(compare));
+        return compares.stream()
+                .allMatch(compare -> compare instanceof Compare.Unchanged(var range, var since)
+                        ? values.isKnownUnchanged(range, since)
+                        : holds(compare));
     }
 
     private boolean holdAll(List<Compare> compares) {

@@ -44,11 +44,14 @@ public record InitialState(int level, long revision) {
 
     /**
      * The time at which a cluster with this revision was created at the latest, if it has started at
-     * {@link #ofClock}. A million changes move it by a second. It is 0 for a revision that is clearly no time.
+     * {@link #ofClock}. A million changes move it by a second. It is 0 for a revision that is clearly no
+     * time.
      */
     public static long createdMillis(long revision, long nowMillis) {
         long millis = revision / 1_000;
-        return millis < FIRST_MILLIS || millis > nowMillis + SKEW_MILLIS_MAX ? 0 : Math.min(millis, nowMillis);
+        return millis < FIRST_MILLIS || millis > nowMillis + SKEW_MILLIS_MAX
+                ? 0
+                : Math.min(millis, nowMillis);
     }
 
     /** Turns a state without entries into this one, and returns its snapshot. */

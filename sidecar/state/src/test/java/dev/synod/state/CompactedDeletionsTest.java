@@ -49,7 +49,8 @@ final class CompactedDeletionsTest {
             String prefix = "n%s/%s".formatted(random.nextInt(2), random.nextInt(4));
             long since = Math.max(1, now - random.nextInt(12));
             assertThat(isUnchanged(machine.state, prefix, since)).as("step %s", step).isEqualTo(changed
-                    .entrySet().stream().noneMatch(it -> it.getKey().startsWith(prefix) && it.getValue() > since));
+                    .entrySet().stream()
+                    .noneMatch(it -> it.getKey().startsWith(prefix) && it.getValue() > since));
         }
     }
 

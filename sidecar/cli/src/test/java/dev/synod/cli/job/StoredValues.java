@@ -19,7 +19,8 @@ final class StoredValues {
     /** Gives one text to keys with their namespace. */
     static void put(LoopbackMember member, List<String> keys, String text) {
         var puts = Command.Commit.of(Request.NONE, keys.stream()
-                .map(key -> new Operation.Put(key, Bytes.of(text.getBytes(UTF_8)))).toArray(Operation[]::new));
+                .map(key -> new Operation.Put(key, Bytes.of(text.getBytes(UTF_8))))
+                .toArray(Operation[]::new));
         assertThat(member.node().coordinator().submit(puts, Duration.ofMinutes(1)).join())
                 .isInstanceOf(Answer.Replied.class);
     }

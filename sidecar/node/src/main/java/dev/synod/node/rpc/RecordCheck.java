@@ -1,6 +1,5 @@
 package dev.synod.node.rpc;
 
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.synod.api.ScopedNames;
 import dev.synod.coordination.v1.DeleteValueRequest;

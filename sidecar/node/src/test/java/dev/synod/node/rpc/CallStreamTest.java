@@ -339,8 +339,10 @@ class CallStreamTest {
     /** Has memory for only a few large responses. */
     private void serveLargeValue(java.time.Duration unreadMax) {
         served.close();
-        served = new ServedCoordinator(form, ApiSettings.of("c", "m", null).with(new CallLimits(1_024, 2_048, 32, 256, 100, 1_000, 1_000, 4 << 20,
-                        8 << 20, 4 << 20, 8 << 20, 4 * LARGE, unreadMax)));
+        served = new ServedCoordinator(form,
+                ApiSettings.of("c", "m", null)
+                        .with(new CallLimits(1_024, 2_048, 32, 256, 100, 1_000, 1_000, 4 << 20,
+                                8 << 20, 4 << 20, 8 << 20, 4 * LARGE, unreadMax)));
         served.values().putValue(PutValueRequest.newBuilder().setKey("large")
                 .setValue(ByteString.copyFrom(new byte[LARGE])).build());
     }

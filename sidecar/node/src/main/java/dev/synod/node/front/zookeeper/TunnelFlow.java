@@ -1,6 +1,5 @@
 package dev.synod.node.front.zookeeper;
 
-
 /**
  * The flow control of one end of a tunnel between an agent and a member. That of HTTP/2 is not enough: it
  * lets every paused stream keep a megabyte or more in the buffers that all connections of the process share.

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Compares random writes of a team with a model: a write that is accepted changes exactly the ordinary keys
- * that it names, and one that is refused changes nothing. No write changes a record, or a key without a right.
+ * that it names, and one that is refused changes nothing. No write changes a record, or a key without a
+ * right.
  */
 final class RandomWritesTest {
     private static final List<String> NAMESPACES = List.of("default", "shop", "billing");
@@ -93,7 +94,8 @@ final class RandomWritesTest {
         };
         var commit = CommitRequest.newBuilder().setNamespace(own);
         commit.addComparesBuilder().setKey("@default/missing").setExists(random.nextBoolean());
-        var operation = commit.getCompares(0).getExists() ? commit.addFailureBuilder() : commit.addSuccessBuilder();
+        var operation =
+                commit.getCompares(0).getExists() ? commit.addFailureBuilder() : commit.addSuccessBuilder();
         int kind = random.nextInt(range.hasKey() ? 5 : 2);
         Runnable call = switch (kind) {
             case 0 -> () -> values
