@@ -536,7 +536,7 @@ spec:
               app.kubernetes.io/instance: synod
               app.kubernetes.io/component: operator
 ---
-# The operator writes caBundle.
+# The operator writes caBundle, and a secret path.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:

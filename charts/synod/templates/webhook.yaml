@@ -21,7 +21,7 @@ spec:
   selector:
     {{- include "synod.selector" . | nindent 4 }}
 ---
-# The operator writes caBundle.
+# The operator writes caBundle, and a secret path.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration
 metadata:

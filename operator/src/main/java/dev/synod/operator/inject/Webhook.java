@@ -112,6 +112,12 @@ public final class Webhook implements AutoCloseable {
 
     /** A client that sends or reads slowly holds only the bytes that it has sent, and no permit. */
     private void serve(HttpExchange exchange) throws IOException {
+        if (!trust.isSecret(exchange.getRequestURI().getRawPath())) {
+            try (exchange) {
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_NOT_FOUND, -1);
+            }
+            return;
+        }
         long arrivedNanos = System.nanoTime();
         Reviews.Caller caller = Reviews.Caller.of(exchange.getRequestURI().getRawQuery(), arrivedNanos);
         ByteArrayOutputStream review = new ByteArrayOutputStream();

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import dev.synod.operator.tls.WebhookCertificate;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.ServiceReference;
 import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.net.HttpURLConnection;
 import java.net.Socket;
+import java.security.MessageDigest;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -17,6 +19,7 @@ import java.time.InstantSource;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -24,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the API server trust this process, and presents a certificate for the name that it calls. */
+/**
+ * Makes the API server trust this process, and presents a certificate for the name that it calls. The API
+ * server has no credential for webhooks by default, so it is recognized by a secret path.
+ */
 final class WebhookTrust extends X509ExtendedKeyManager {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookTrust.class);
     private static final String ALIAS = "webhook";
@@ -42,6 +48,8 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     /** When the API server last answered a read; null if it never has. */
     private volatile @Nullable Long readNanos;
     private final Map<String, String> problems = new ConcurrentHashMap<>();
+    /** The secret path of each configuration. */
+    private final Map<String, String> paths = new ConcurrentHashMap<>();
 
     WebhookTrust(KubernetesClient client, String name, WebhookCertificate certificate, InstantSource clock) {
         this.client = client;
@@ -63,7 +71,13 @@ final class WebhookTrust extends X509ExtendedKeyManager {
         return read != null && System.nanoTime() - read < READ_AGE_MAX.toNanos();
     }
 
-    /** Adds the authority to the configurations if it is missing, as after a start or a replacement. */
+    /** Whether only a reader of the configurations can know this path. */
+    boolean isSecret(String path) {
+        return paths.values().stream()
+                .anyMatch(secret -> MessageDigest.isEqual(path.getBytes(US_ASCII), secret.getBytes(US_ASCII)));
+    }
+
+    /** Adds the authority and a path to the configurations if they are missing, as after a replacement. */
     void publish() {
         publish(EARLY + name);
         publish(name);
@@ -96,6 +110,11 @@ final class WebhookTrust extends X509ExtendedKeyManager {
         }
         boolean changed = false;
         String called = "";
+        // A process is called only after it has added its authority, so it knows the path by then.
+        String path = configuration.getWebhooks().stream().map(it -> it.getClientConfig().getService())
+                .filter(service -> service != null && service.getPath() != null).findFirst()
+                .map(ServiceReference::getPath).orElseGet(() -> "/" + UUID.randomUUID());
+        paths.put(which, path);
         for (MutatingWebhook webhook : configuration.getWebhooks()) {
             WebhookClientConfig target = webhook.getClientConfig();
             if (target.getService() != null) {
@@ -103,7 +122,8 @@ final class WebhookTrust extends X509ExtendedKeyManager {
                 String trusted = new String(
                         Base64.getDecoder().decode(Objects.toString(target.getCaBundle(), "")), US_ASCII);
                 String wanted = certificate.among(trusted);
-                changed |= !wanted.equals(trusted);
+                changed |= !wanted.equals(trusted) || !path.equals(target.getService().getPath());
+                target.getService().setPath(path);
                 target.setCaBundle(Base64.getEncoder().encodeToString(wanted.getBytes(US_ASCII)));
             }
         }

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.WebhookClientConfig;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -341,8 +342,7 @@ final class WebhookOnApiServerTest {
             for (int i = 0; i < 8; i++) {
                 stalled.add(tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(),
                         webhook.port()));
-                stalled.getLast().getOutputStream().write(
-                        "POST / HTTP/1.1\r\nContent-Length: 100\r\n\r\n{".getBytes(StandardCharsets.UTF_8));
+                stalled.getLast().getOutputStream().write(post(secretPath(), 100, "{"));
             }
             assertThat(tried(pod("minimal")).out()).contains("--form=agent");
         } finally {
@@ -354,23 +354,54 @@ final class WebhookOnApiServerTest {
 
     @Test
     void aReviewHasAtMostTwoMebibytesWhichAreFreeAgainAfterIt() throws Exception {
-        SSLContext tls = trustingTheWebhook();
-        String review = "{\"request\": {\"uid\": \"1\", \"object\": {}}}";
         for (int extra : List.of(1, 0, 0, 0, 0, 0)) {
-            int length = Admission.REVIEW_BYTES_MAX + extra;
-            try (Socket socket =
-                    tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), webhook.port())) {
-                socket.getOutputStream().write(("POST / HTTP/1.1\r\nContent-Length: " + length + "\r\n\r\n"
-                        + " ".repeat(length - review.length()) + review).getBytes(StandardCharsets.UTF_8));
-                assertThat(socket.getInputStream().readNBytes(12)).asString(StandardCharsets.UTF_8)
-                        .isEqualTo(extra == 0 ? "HTTP/1.1 200" : "HTTP/1.1 400");
-            }
+            assertThat(statusOfReview(secretPath(), Admission.REVIEW_BYTES_MAX + extra))
+                    .isEqualTo(extra == 0 ? "HTTP/1.1 200" : "HTTP/1.1 400");
         }
     }
 
+    @Test
+    void onlyTheSecretPathIsAnsweredAndARemovedOneIsReplaced() throws Exception {
+        String first = secretPath();
+        assertThat(statusOfReview(first, 100)).isEqualTo("HTTP/1.1 200");
+        for (String guess : List.of("/", first.substring(0, first.length() - 1), first + "0")) {
+            assertThat(statusOfReview(guess, 100)).isEqualTo("HTTP/1.1 404");
+        }
+
+        String remove = "{\"op\": \"remove\", \"path\": \"/webhooks/%d/clientConfig/service/path\"}";
+        kubectl("", "patch", "mutatingwebhookconfiguration", NAME, "--type=json", "-p",
+                "[" + remove.formatted(0) + "," + remove.formatted(1) + "]");
+
+        await().atMost(SOON).until(() -> secretPath() != null);
+        awaitAnswers();
+        assertThat(statusOfReview(first, 100)).isEqualTo("HTTP/1.1 404");
+    }
+
+    private static byte[] post(String path, int length, String body) {
+        return "POST %s HTTP/1.1\r\nContent-Length: %s\r\n\r\n%s".formatted(path, length, body)
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String statusOfReview(String path, int length) throws Exception {
+        String review = "{\"request\": {\"uid\": \"1\", \"object\": {}}}";
+        try (Socket socket = trustingTheWebhook().getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), webhook.port())) {
+            socket.getOutputStream().write(post(path, length, " ".repeat(length - review.length()) + review));
+            return new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static WebhookClientConfig target() {
+        return client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require()
+                .getWebhooks().getFirst().getClientConfig();
+    }
+
+    private static String secretPath() {
+        return target().getService().getPath();
+    }
+
     private static SSLContext trustingTheWebhook() throws GeneralSecurityException, IOException {
-        String bundle = client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME)
-                .require().getWebhooks().getFirst().getClientConfig().getCaBundle();
+        String bundle = target().getCaBundle();
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, null);
         for (var authority : CertificateFactory.getInstance("X.509")
