@@ -21,12 +21,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One scrape of the metrics with names at all members. Each answer is written when it arrives, and only a few
- * are read at once, so the memory does not grow with the number of clusters.
+ * One scrape of the metrics with names at all members. Only a few answers are read at once, and each is
+ * compressed when it arrives, so the memory is bounded for any number of clusters.
  */
 final class MemberMetrics {
     /** The answers in memory, for all scrapes together. gRPC limits each one to 4 MiB. */
     static final int READS_MAX = 6;
+
+    /** For the compressed answers of one scrape. */
+    private static final long BYTES_MAX = 8 << 20;
 
     /** By default, Prometheus waits for 10 s. */
     private static final long SCRAPE_MILLIS = 7_000;
@@ -34,13 +37,14 @@ final class MemberMetrics {
 
     private final Channels channels;
     private final Semaphore reads;
-    private final MetricsText text;
+    private final Writer out;
+    private final MetricsText text = new MetricsText(BYTES_MAX);
     private final Deadline end = Deadline.after(SCRAPE_MILLIS, TimeUnit.MILLISECONDS);
 
     MemberMetrics(Channels channels, Semaphore reads, Writer out) {
         this.channels = channels;
         this.reads = reads;
-        this.text = new MetricsText(out);
+        this.out = out;
     }
 
     void write(List<Target> targets) throws IOException {
@@ -61,6 +65,7 @@ final class MemberMetrics {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the scrape was interrupted");
         }
+        text.writeTo(out);
     }
 
     private void copy(Target target, Slot slot) throws IOException, InterruptedException {

@@ -7,13 +7,20 @@ import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Slot;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class MetricsTextTest {
-    private final StringWriter out = new StringWriter();
-    private final MetricsText text = new MetricsText(out);
+    private final MetricsText text = new MetricsText(64 << 10);
+
+    private String written() throws IOException {
+        var out = new StringWriter();
+        text.writeTo(out);
+        return out.toString();
+    }
 
     private void add(Slot slot, String lines) throws IOException {
         text.add(new Names("orders", "shop"), slot, ByteString.copyFromUtf8(lines));
@@ -25,11 +32,39 @@ final class MetricsTextTest {
         add(Slot.voter(0), comments + "synod_jobs{client=\"a\\\"} \\\\\",team=\"b\"} 1.7E9\n");
         add(Slot.observer(1), comments + "synod_jobs 2\n");
 
-        assertThat(out.toString()).isEqualTo(comments + """
+        assertThat(written()).isEqualTo(comments + """
                 synod_jobs{namespace="shop",pod="orders-0",synod_dev_cluster="orders",synod_dev_set="voter",\
                 client="a\\"} \\\\",team="b"} 1.7E9
                 synod_jobs{namespace="shop",pod="%s",synod_dev_cluster="orders",synod_dev_set="observer"} 2
                 """.formatted(new Names("orders", "shop").pod(Slot.observer(1))));
+    }
+
+    @Test
+    void theLinesOfEachMetricFormOneGroup() throws IOException {
+        for (int member = 0; member < 2; member++) {
+            add(Slot.voter(member), """
+                    # TYPE synod_wait histogram
+                    synod_wait_bucket{le="1"} 1
+                    synod_wait_sum 1
+                    # TYPE synod_wait_depth gauge
+                    synod_wait_depth 1
+                    """);
+        }
+
+        assertThat(written().replaceAll("\\{.*", "").lines()).containsExactly("# TYPE synod_wait histogram",
+                "synod_wait_bucket", "synod_wait_sum", "synod_wait_bucket", "synod_wait_sum",
+                "# TYPE synod_wait_depth gauge", "synod_wait_depth", "synod_wait_depth");
+    }
+
+    @Test
+    void aMemberThatFillsTheMemoryDisplacesNoOther() throws IOException {
+        add(Slot.voter(0), new Random(1).longs(10_000).mapToObj("synod_jobs{a=\"%s\"} 1\n"::formatted)
+                .collect(Collectors.joining()));
+        add(Slot.voter(1), "synod_jobs 1\n");
+
+        assertThat(written().lines()).satisfiesExactly(
+                line -> assertThat(line).isEqualTo("# missing shop/orders-0: the scrape is too large"),
+                line -> assertThat(line).contains("pod=\"orders-1\""));
     }
 
     @ParameterizedTest
@@ -40,7 +75,7 @@ final class MetricsTextTest {
     void aLineThatIsInvalidOrClaimsAnotherSourceIsLeftOut(String line) throws IOException {
         add(Slot.voter(0), line + "\nsynod_groups 1\n");
 
-        assertThat(out.toString().lines()).singleElement().asString().startsWith("synod_groups{");
+        assertThat(written().lines()).singleElement().asString().startsWith("synod_groups{");
     }
 
     @Test
@@ -48,6 +83,6 @@ final class MetricsTextTest {
         add(Slot.voter(0), "synod_jobs{a=\"%s\"} 1\n".formatted("x\\n".repeat(300_000))
                 + "synod_jobs 1\n".repeat(MetricsText.LINES_MAX));
 
-        assertThat(out.toString().lines().count()).isEqualTo(MetricsText.LINES_MAX);
+        assertThat(written().lines().count()).isEqualTo(MetricsText.LINES_MAX);
     }
 }
