@@ -483,7 +483,7 @@ type CheckAccessResponse struct {
 	Allowed bool `protobuf:"varint,1,opt,name=allowed,proto3" json:"allowed,omitempty"`
 	// A sentence that says which client it is, what it may do, and where that is configured.
 	Reason string `protobuf:"bytes,2,opt,name=reason,proto3" json:"reason,omitempty"`
-	// Whether it is allowed only because the rules are audited, and not enforced. Members before 0.11.0 never set it.
+	// Whether it is allowed only because the rules are audited, and not enforced.
 	OnlyAudited   bool `protobuf:"varint,3,opt,name=only_audited,json=onlyAudited,proto3" json:"only_audited,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

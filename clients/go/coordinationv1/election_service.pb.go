@@ -1347,7 +1347,7 @@ func (x *CampaignResponse_Deposed) GetCause() Cause {
 }
 
 // The pod of this agent may no longer lead, as when it has left its workload. The candidate keeps its place or its
-// leadership until it resigns. It should end its work, resign, and campaign again. Since release 0.10.0.
+// leadership until it resigns. It should end its work, resign, and campaign again.
 type CampaignResponse_ResignRequested struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The cause, for people.

@@ -548,14 +548,11 @@ type GroupReplica struct {
 	JoinRevision int64 `protobuf:"varint,14,opt,name=join_revision,json=joinRevision,proto3" json:"join_revision,omitempty"`
 	// Why it takes fewer shards than other replicas, for people; empty if it takes its share.
 	Obstacle string `protobuf:"bytes,15,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
-	// Facts that its sidecar has reported. The format is internal.
-	Details []byte `protobuf:"bytes,16,opt,name=details,proto3" json:"details,omitempty"`
-	// The greatest number of owners in a row that have died soon after they started one of its shards. Since release
-	// 0.10.0.
+	// The greatest number of owners in a row that have died soon after they started one of its shards.
 	Crashes int32 `protobuf:"varint,17,opt,name=crashes,proto3" json:"crashes,omitempty"`
 	// The longest backoff among its shards that wait because of such deaths; unset if none waits.
 	CrashBackoff *durationpb.Duration `protobuf:"bytes,18,opt,name=crash_backoff,json=crashBackoff,proto3" json:"crash_backoff,omitempty"`
-	// Those of failed_shards whose work runs again at this replica, and has succeeded. Since release 0.10.0.
+	// Those of failed_shards whose work runs again at this replica, and has succeeded.
 	RecoveredShards []int32 `protobuf:"varint,19,rep,packed,name=recovered_shards,json=recoveredShards,proto3" json:"recovered_shards,omitempty"`
 	// The shards that the plan lets it run now.
 	AssignedShards []int32 `protobuf:"varint,20,rep,packed,name=assigned_shards,json=assignedShards,proto3" json:"assigned_shards,omitempty"`
@@ -706,13 +703,6 @@ func (x *GroupReplica) GetObstacle() string {
 	return ""
 }
 
-func (x *GroupReplica) GetDetails() []byte {
-	if x != nil {
-		return x.Details
-	}
-	return nil
-}
-
 func (x *GroupReplica) GetCrashes() int32 {
 	if x != nil {
 		return x.Crashes
@@ -860,7 +850,7 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\bis_trial\x18\t \x01(\bR\aisTrial\x12F\n" +
 	"\x11next_attempt_time\x18\n" +
 	" \x01(\v2\x1a.google.protobuf.TimestampR\x0fnextAttemptTime\x12J\n" +
-	"\x13reserved_until_time\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\x11reservedUntilTime\"\xe3\x06\n" +
+	"\x13reserved_until_time\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\x11reservedUntilTime\"\xd8\x06\n" +
 	"\fGroupReplica\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1a\n" +
 	"\bidentity\x18\x02 \x01(\tR\bidentity\x12\x14\n" +
@@ -880,7 +870,6 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\x10uses_shard_count\x18\r \x01(\bR\x0eusesShardCount\x12#\n" +
 	"\rjoin_revision\x18\x0e \x01(\x03R\fjoinRevision\x12\x1a\n" +
 	"\bobstacle\x18\x0f \x01(\tR\bobstacle\x12\x18\n" +
-	"\adetails\x18\x10 \x01(\fR\adetails\x12\x18\n" +
 	"\acrashes\x18\x11 \x01(\x05R\acrashes\x12>\n" +
 	"\rcrash_backoff\x18\x12 \x01(\v2\x19.google.protobuf.DurationR\fcrashBackoff\x12)\n" +
 	"\x10recovered_shards\x18\x13 \x03(\x05R\x0frecoveredShards\x12'\n" +
@@ -888,7 +877,7 @@ const file_synod_coordination_v1_group_proto_rawDesc = "" +
 	"\tis_probed\x18\x15 \x01(\bR\bisProbed\x12!\n" +
 	"\fprobe_shards\x18\x16 \x03(\x05R\vprobeShards\x12B\n" +
 	"\x0fnext_trial_time\x18\x17 \x01(\v2\x1a.google.protobuf.TimestampR\rnextTrialTime\x12\x19\n" +
-	"\bhas_twin\x18\x18 \x01(\bR\ahasTwin\"[\n" +
+	"\bhas_twin\x18\x18 \x01(\bR\ahasTwinJ\x04\b\x10\x10\x11R\adetails\"[\n" +
 	"\bShardSet\x127\n" +
 	"\x05state\x18\x01 \x01(\x0e2!.synod.coordination.v1.ShardStateR\x05state\x12\x16\n" +
 	"\x06shards\x18\x02 \x03(\x05R\x06shards*\x96\x01\n" +

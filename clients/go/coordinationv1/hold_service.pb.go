@@ -401,8 +401,7 @@ type HoldRequest_Open struct {
 	// Continues the session of a stream that has ended, instead of opening a new one. Such a stream accepts only
 	// ping and close, and ignores ttl and identity. If the session has ended, the stream fails with SESSION_EXPIRED.
 	Resume *HoldRequest_Resume `protobuf:"bytes,5,opt,name=resume,proto3" json:"resume,omitempty"`
-	// The client answers each wake with awake. Without this, the run of a job starts only at the next ping. Sidecars
-	// before 0.11.0 send no wake, and their HTTP port refuses this field.
+	// The client answers each wake with awake. Without this, the run of a job starts only at the next ping.
 	AnswersWake   bool `protobuf:"varint,6,opt,name=answers_wake,json=answersWake,proto3" json:"answers_wake,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -755,8 +754,8 @@ type HoldRequest_Hold struct {
 	// The current token of the client, which may have changed since the stream began; empty for the token of the
 	// stream.
 	BearerToken string `protobuf:"bytes,8,opt,name=bearer_token,json=bearerToken,proto3" json:"bearer_token,omitempty"`
-	// Only for a job, and only if opened has announced job_control: the client handles stop and warning. Without this,
-	// a run continues after its time limit and after a stop, unless that is forced.
+	// Only for a job: the client handles stop and warning. Without this, a run continues after its time limit and after
+	// a stop, unless that is forced.
 	JobControl    bool `protobuf:"varint,10,opt,name=job_control,json=jobControl,proto3" json:"job_control,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -935,13 +934,13 @@ type HoldRequest_Hold_Election struct {
 }
 
 type HoldRequest_Hold_Job struct {
-	// A job. The hold is granted when a run is due. Send it only if opened has announced jobs.
+	// A job. The hold is granted when a run is due.
 	Job *JobSpec `protobuf:"bytes,9,opt,name=job,proto3,oneof"`
 }
 
 type HoldRequest_Hold_Group struct {
 	// A group. The hold is granted when the client is one of its replicas. After a drop, the replica gives its shards
-	// away, and the hold ends when all of them are dropped. Send it only if opened has announced groups.
+	// away, and the hold ends when all of them are dropped.
 	Group *GroupSpec `protobuf:"bytes,11,opt,name=group,proto3,oneof"`
 }
 
@@ -953,22 +952,19 @@ type HoldRequest_Hold_ShardOf struct {
 
 type HoldRequest_Hold_Locks struct {
 	// A set of locks. The sidecar acquires them in the order of NAMESPACE/NAME, and grants the hold when it has all.
-	// If one is lost later, it sends stop, and keeps the others until the drop. Send it only if opened has announced
-	// lock_sets.
+	// If one is lost later, it sends stop, and keeps the others until the drop.
 	Locks *HoldRequest_LockSet `protobuf:"bytes,13,opt,name=locks,proto3,oneof"`
 }
 
 type HoldRequest_Hold_Key struct {
 	// A key, which gets the value and is bound to the session. The sidecar tries until it is stored, whatever wait
-	// says. A drop deletes it. The hold ends with DELETED or REPLACED if another write changes the key. Send it only
-	// if opened has announced bound_keys.
+	// says. A drop deletes it. The hold ends with DELETED or REPLACED if another write changes the key.
 	Key string `protobuf:"bytes,14,opt,name=key,proto3,oneof"`
 }
 
 type HoldRequest_Hold_Registration struct {
 	// A registration. The sidecar sends the message registered for it, and never granted. It ignores wait. A drop
-	// deletes its key. A refusal ends it only before the sidecar has confirmed its first value. Send it only if
-	// opened has announced registrations.
+	// deletes its key. A refusal ends it only before the sidecar has confirmed its first value.
 	Registration *HoldRequest_Registration `protobuf:"bytes,15,opt,name=registration,proto3,oneof"`
 }
 
@@ -1349,7 +1345,7 @@ type HoldResponse_Pong struct {
 	// 5 s, the stream ends with NO_LEADER.
 	GuaranteedFor *durationpb.Duration `protobuf:"bytes,2,opt,name=guaranteed_for,json=guaranteedFor,proto3" json:"guaranteed_for,omitempty"`
 	// Whether the client has named another socket than the sidecar sees, as behind a proxy. A broken connection then
-	// leaves the guarantee in force. Sidecars before 0.10.0 never set it.
+	// leaves the guarantee in force.
 	SocketDiffers bool `protobuf:"varint,3,opt,name=socket_differs,json=socketDiffers,proto3" json:"socket_differs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -291,13 +291,11 @@ type GetOverviewResponse struct {
 	Groups []*Group `protobuf:"bytes,15,rep,name=groups,proto3" json:"groups,omitempty"`
 	// Whether there are further groups.
 	MoreGroups bool `protobuf:"varint,16,opt,name=more_groups,json=moreGroups,proto3" json:"more_groups,omitempty"`
-	// Always true: the member knows groups.
-	GroupsSupported bool `protobuf:"varint,17,opt,name=groups_supported,json=groupsSupported,proto3" json:"groups_supported,omitempty"`
 	// The stuck work, sorted by namespace and token.
 	StuckWork []*StuckWork `protobuf:"bytes,18,rep,name=stuck_work,json=stuckWork,proto3" json:"stuck_work,omitempty"`
 	// Whether there may be further stuck work.
 	MoreStuckWork bool `protobuf:"varint,19,opt,name=more_stuck_work,json=moreStuckWork,proto3" json:"more_stuck_work,omitempty"`
-	// The selection that the member has applied. Unset if the request has none, or if the member has release 0.10.0.
+	// The selection that the member has applied. Unset if the request has none.
 	Selection *OverviewSelection `protobuf:"bytes,20,opt,name=selection,proto3" json:"selection,omitempty"`
 	// The first 16 prefixes of the names that the overview covers, by the request and the rights of the client. An empty
 	// prefix covers all names.
@@ -452,13 +450,6 @@ func (x *GetOverviewResponse) GetGroups() []*Group {
 func (x *GetOverviewResponse) GetMoreGroups() bool {
 	if x != nil {
 		return x.MoreGroups
-	}
-	return false
-}
-
-func (x *GetOverviewResponse) GetGroupsSupported() bool {
-	if x != nil {
-		return x.GroupsSupported
 	}
 	return false
 }
@@ -1162,7 +1153,7 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\n" +
 	"session_id\x18\x03 \x01(\x03H\x00R\tsessionId\x129\n" +
 	"\x19prefix_may_omit_namespace\x18\x04 \x01(\bR\x16prefixMayOmitNamespaceB\t\n" +
-	"\asubject\"\xf9\x11\n" +
+	"\asubject\"\xe6\x11\n" +
 	"\x13GetOverviewResponse\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tconfirmed\x18\x02 \x01(\bR\tconfirmed\x12!\n" +
@@ -1182,8 +1173,7 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\tmore_jobs\x18\x0e \x01(\bR\bmoreJobs\x124\n" +
 	"\x06groups\x18\x0f \x03(\v2\x1c.synod.coordination.v1.GroupR\x06groups\x12\x1f\n" +
 	"\vmore_groups\x18\x10 \x01(\bR\n" +
-	"moreGroups\x12)\n" +
-	"\x10groups_supported\x18\x11 \x01(\bR\x0fgroupsSupported\x12?\n" +
+	"moreGroups\x12?\n" +
 	"\n" +
 	"stuck_work\x18\x12 \x03(\v2 .synod.coordination.v1.StuckWorkR\tstuckWork\x12&\n" +
 	"\x0fmore_stuck_work\x18\x13 \x01(\bR\rmoreStuckWork\x12F\n" +
@@ -1225,7 +1215,7 @@ const file_synod_coordination_v1_overview_service_proto_rawDesc = "" +
 	"\bprevious\x18\x04 \x01(\v2\x1f.synod.coordination.v1.ClaimantR\bprevious\x122\n" +
 	"\x05cause\x18\x05 \x01(\x0e2\x1c.synod.coordination.v1.CauseR\x05cause\x123\n" +
 	"\x04next\x18\x06 \x01(\v2\x1f.synod.coordination.v1.ClaimantR\x04next\x12#\n" +
-	"\rfencing_token\x18\a \x01(\x03R\ffencingToken\"L\n" +
+	"\rfencing_token\x18\a \x01(\x03R\ffencingTokenJ\x04\b\x11\x10\x12R\x10groups_supported\"L\n" +
 	"\x14ListStuckWorkRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\"t\n" +

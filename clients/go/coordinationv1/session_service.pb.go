@@ -1375,7 +1375,7 @@ type AttachSessionResponse_HeartbeatReply struct {
 	// As in Attached, but counted from the moment at which the heartbeat with that sequence number was sent.
 	GuaranteedFor *durationpb.Duration `protobuf:"bytes,3,opt,name=guaranteed_for,json=guaranteedFor,proto3" json:"guaranteed_for,omitempty"`
 	// Whether the client has named another socket than the sidecar sees, as behind a proxy. A broken connection then
-	// leaves the guarantee in force. Sidecars before 0.10.0 never set it.
+	// leaves the guarantee in force.
 	SocketDiffers bool `protobuf:"varint,4,opt,name=socket_differs,json=socketDiffers,proto3" json:"socket_differs,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1607,9 +1607,9 @@ func (x *AttachSessionResponse_ClaimLost) GetReason() string {
 }
 
 // The access rules no longer allow the client to have some of its locks, leaderships or bound keys. They stay valid
-// for now: stop their work, and then release or delete them, which needs no right. A key that is left one TTL after
-// its first notice is deleted, and the session continues. If a lock, a leadership or the key of a replica in a group
-// is left after that time, the session is no longer renewed, and expires.
+// for now: stop their work, and then release or delete them, which needs no right. If a lock, a leadership or the key
+// of a replica in a group is left one TTL after its first notice, the session is no longer renewed, and expires.
+// Other keys stay until somebody deletes them, or the session ends.
 type AttachSessionResponse_Revoked struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The fencing token of each lock and leadership, and the mod_revision of each key.

@@ -174,7 +174,7 @@ func (x *KeyValue) GetBoundSessionId() int64 {
 }
 
 // Keys of one namespace, in the order of their bytes. A range has the records of groups and jobs only if its key,
-// prefix or lower bound begins with "_synod-".
+// prefix or lower bound begins with "_synod-". A deletion of such records is refused.
 type KeyRange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Unset for every key of the namespace.
@@ -435,8 +435,10 @@ type Compare_Exists struct {
 }
 
 type Compare_PrefixUnchangedSince struct {
-	// Holds if no key with the prefix was put or deleted after this revision. Never holds if the revision is compacted,
-	// or in the future. Below level 7 of the data formats, a Commit with it is refused with MALFORMED.
+	// Holds if no key with the prefix was put or deleted after this revision. Never holds for a future revision. In a
+	// Commit, it never holds for a compacted one either, but CheckValues can usually still confirm it. Then commit
+	// again with the revision of that answer. Below level 7 of the data formats, a Commit with it is refused with
+	// MALFORMED.
 	PrefixUnchangedSince int64 `protobuf:"varint,8,opt,name=prefix_unchanged_since,json=prefixUnchangedSince,proto3,oneof"`
 }
 

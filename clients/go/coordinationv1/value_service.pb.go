@@ -105,7 +105,10 @@ type GetValueResponse struct {
 	// The revision at which the state was read.
 	Revision int64 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	// Only for the record of a job: the member's time of day, in milliseconds since 1970.
-	MemberMillis  int64 `protobuf:"varint,4,opt,name=member_millis,json=memberMillis,proto3" json:"member_millis,omitempty"`
+	MemberMillis int64 `protobuf:"varint,4,opt,name=member_millis,json=memberMillis,proto3" json:"member_millis,omitempty"`
+	// Only for the record of a job: a job without a record must run no planned time up to this one, because an earlier
+	// cluster may have run it. In milliseconds since 1970; 0 for no limit.
+	CreatedMillis int64 `protobuf:"varint,5,opt,name=created_millis,json=createdMillis,proto3" json:"created_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -164,6 +167,13 @@ func (x *GetValueResponse) GetRevision() int64 {
 func (x *GetValueResponse) GetMemberMillis() int64 {
 	if x != nil {
 		return x.MemberMillis
+	}
+	return 0
+}
+
+func (x *GetValueResponse) GetCreatedMillis() int64 {
+	if x != nil {
+		return x.CreatedMillis
 	}
 	return 0
 }
@@ -1362,8 +1372,8 @@ func (*WatchValuesResponse_Bookmark_) isWatchValuesResponse_Message() {}
 // The watch has started. This is the first message, and is sent only once.
 type WatchValuesResponse_Created struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The id of the cluster; empty before release 0.10.0. If a resumed watch gets another id, the cluster was created
-	// again, and the revisions that the client knows belong to the previous one: list the values again.
+	// The id of the cluster. If a resumed watch gets another id, the cluster was created again, and the revisions that
+	// the client knows belong to the previous one: list the values again.
 	ClusterId     string `protobuf:"bytes,1,opt,name=cluster_id,json=clusterId,proto3" json:"cluster_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1499,12 +1509,13 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\x03key\x18\x02 \x01(\tR\x03key\x12\x1f\n" +
 	"\vat_revision\x18\x03 \x01(\x03R\n" +
 	"atRevision\x126\n" +
-	"\x04read\x18\x04 \x01(\v2\".synod.coordination.v1.ReadOptionsR\x04read\"\xa0\x01\n" +
+	"\x04read\x18\x04 \x01(\v2\".synod.coordination.v1.ReadOptionsR\x04read\"\xc7\x01\n" +
 	"\x10GetValueResponse\x12\x14\n" +
 	"\x05found\x18\x01 \x01(\bR\x05found\x125\n" +
 	"\x05value\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyValueR\x05value\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\x12#\n" +
-	"\rmember_millis\x18\x04 \x01(\x03R\fmemberMillis\"\x9a\x02\n" +
+	"\rmember_millis\x18\x04 \x01(\x03R\fmemberMillis\x12%\n" +
+	"\x0ecreated_millis\x18\x05 \x01(\x03R\rcreatedMillis\"\x9a\x02\n" +
 	"\x11ListValuesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x125\n" +
 	"\x05range\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyRangeR\x05range\x12\x1b\n" +
