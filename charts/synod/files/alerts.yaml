@@ -152,15 +152,18 @@ groups:
         annotations:
           summary: "A volume is full, as {{ $labels.namespace }}/{{ $labels.pod }} reports. Writes are or will be refused."
           runbook_url: docs/operate/alerts.md#synoddiskfull
-      # With several namespaces, the first writes are refused at 66 %.
+      # With several namespaces, the first writes are refused at 66 %, or at 77 % with the unused shares of teams.
+      # Data takes three quarters of its memory.
       - alert: SynodStateNearlyFull
         expr: |-
           synod_state_bytes / synod_state_bytes_max > 0.6
           or synod_state_memory_bytes / synod_state_memory_bytes_max > 0.6
+          or (synod_state_bytes + synod_state_memory_bytes_kept * 0.75) / synod_state_bytes_max > 0.7
+          or (synod_state_memory_bytes + synod_state_memory_bytes_kept) / synod_state_memory_bytes_max > 0.7
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is {{ $value | humanizePercentage }} full. Writes can be refused from 66 %."
+          summary: "The state of {{ $labels.namespace }}/{{ $labels.synod_dev_cluster }} is {{ $value | humanizePercentage }} full or kept for teams. Writes can soon be refused."
           runbook_url: docs/operate/alerts.md#synodstatenearlyfull
       # The voters accept as many agents as fit into all of them but one.
       - alert: SynodAgentsNearlyFull

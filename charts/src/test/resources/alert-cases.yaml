@@ -150,7 +150,11 @@ SynodStateNearlyFull:
   fires:
     - ['synod_state_bytes{MEMBER} 61', 'synod_state_bytes_max{MEMBER} 100']
     - ['synod_state_memory_bytes{MEMBER} 61', 'synod_state_memory_bytes_max{MEMBER} 100']
+    - ['synod_state_bytes{MEMBER} 41', 'synod_state_memory_bytes_kept{MEMBER} 40', 'synod_state_bytes_max{MEMBER} 100']
+    - ['synod_state_memory_bytes{MEMBER} 41', 'synod_state_memory_bytes_kept{MEMBER} 30',
+       'synod_state_memory_bytes_max{MEMBER} 100']
   silent:
+    - ['synod_state_bytes{MEMBER} 39', 'synod_state_memory_bytes_kept{MEMBER} 40', 'synod_state_bytes_max{MEMBER} 100']
     - ['synod_state_bytes{MEMBER} 59', 'synod_state_bytes_max{MEMBER} 100']
     - ['synod_state_memory_bytes{MEMBER} 59', 'synod_state_memory_bytes_max{MEMBER} 100']
 SynodAgentsNearlyFull:

@@ -4,6 +4,7 @@ import dev.synod.bytes.Bytes;
 import dev.synod.paxos.Ballot;
 import dev.synod.paxos.Payload;
 import dev.synod.state.Growth;
+import dev.synod.state.JobStep;
 import dev.synod.state.Limits;
 import dev.synod.state.Refusal;
 import dev.synod.state.Reply;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The end of a run needs no share, and may use the whole reserve. If it had the same limits as the
  *   start, a run could start just below them, fail to store its outcome, and be repeated.
  *   <li>Each separate team has a {@linkplain TeamShares guaranteed share}, in which its nodes count as
- *   values. All others leave that space free. Their locks may still use half of the reserve.
+ *   values. The values of all others leave that space free. It stops no job that exists, and no locks or
+ *   sessions of a namespace that has few, because the values may be older than the teams.
  *   <li>Sessions and stored replies have no namespace. Once three quarters of the state are used, those of a
  *   Kubernetes namespace may only take a small part. Against the first rule, that also stops a session that
  *   does not acknowledge the replies to its deletions.
@@ -61,7 +63,7 @@ final class Admission {
     /** More memory than a lock or a session needs. */
     private static final int SMALL_BYTES = 4 << 10;
 
-    /** The sessions of a team, and its stored replies, may each take one part of this many. */
+    /** The sessions of a team, its stored replies and its locks may each take one part of this many. */
     private static final int TEAM_PART = 32;
 
     /** More memory than the replies take that a client has had no time to acknowledge. */
@@ -123,10 +125,11 @@ final class Admission {
         Growth growth = context.state().growthOf(command);
         // Only the stored reply to a read is much larger than its command.
         context.work.read(growth.memoryBytes() - 2L * command.length() - SMALL_BYTES);
-        String ofTeam = reasonAgainstTeam(growth);
-        String reason = ofTeam == null && growth.grows() ? reasonAgainst(growth, command.length()) : ofTeam;
-        if (reason == null || isRepeat(growth) || ofTeam == null
-                && (fitsAsJob(growth, command) || fitsIntoGuaranteedShare(growth, command))) {
+        String reason = reasonAgainstTeam(growth);
+        if (reason == null && growth.grows()) {
+            reason = reasonAgainstGrowth(growth, command);
+        }
+        if (reason == null || isRepeat(growth)) {
             next.add(admitted(growth, command));
             return null;
         }
@@ -162,6 +165,20 @@ final class Admission {
             }
         }
         return false;
+    }
+
+    private @Nullable String reasonAgainstGrowth(Growth growth, Bytes command) {
+        String reason = reasonAgainst(growth, command.length());
+        boolean passes = reason != null && fitsAsJob(growth, command);
+        if (reason == null) {
+            reason = reasonOfOtherTeams(growth, command.length());
+            passes = reason != null && isStepOfJob(command);
+        }
+        return passes || reason == null || fitsIntoGuaranteedShare(growth, command) ? null : reason;
+    }
+
+    private boolean isStepOfJob(Bytes command) {
+        return command.length() <= JOB_COMMAND_BYTES_MAX && context.state().jobStepOf(command) != JobStep.NONE;
     }
 
     /** Locks and sessions of others may have taken a part of that share, so it can reach into the reserve. */
@@ -214,7 +231,7 @@ final class Admission {
     private @Nullable String reasonAgainst(Growth growth, int commandBytes) {
         StateMachine state = context.state();
         boolean isOfStore = growth.kind() == Growth.Kind.CHECKED_BY_STORE;
-        if (isOfStore && context.shares.count() == 0) {
+        if (isOfStore && (growth.namespaces().isEmpty() || context.shares.count() == 0)) {
             return reasonAgainstStore(state);
         }
         long bytesMax = limitFor(growth, state.bytesMax());
@@ -236,24 +253,33 @@ final class Admission {
         double used = Math.max((double) bytes / bytesMax, (double) memory / memoryMax);
         boolean nearlyFull = isNearlyFull(bytes, state.historyBytes(), bytesMax)
                 || isNearlyFull(memory, state.historyMemoryBytes(), memoryMax);
-        long max = (long) (memory / used);
-        boolean keepsAlive = growth.kind() == Growth.Kind.KEEPS_ALIVE;
-        if (keepsAlive && growth.namespaces().isEmpty()) { // a session, without which no team can work
+        int sharesMax = growth.kind() == Growth.Kind.KEEPS_ALIVE ? LOCK_SHARES_MAX : Integer.MAX_VALUE;
+        return nearlyFull ? reasonAgainstShares(growth, (long) (memory / used), sharesMax) : null;
+    }
+
+    /** Why a command must leave the free space to the guaranteed shares of others. */
+    private @Nullable String reasonOfOtherTeams(Growth growth, int commandBytes) {
+        StateMachine state = context.state();
+        long memoryMax = Limits.memoryMax(state.bytesMax());
+        if (growth.kind() == Growth.Kind.KEEPS_ALIVE) {
+            return isCrowded(Admission::forJobs, growth, commandBytes) && growth.namespaces().stream()
+                    .anyMatch(namespace -> state.claimMemoryBytesOf(namespace) > memoryMax / TEAM_PART)
+                            ? keptForTeams(growth)
+                            : null;
+        }
+        if (growth.namespaces().isEmpty() || !isCrowded(Admission::forValues, growth, commandBytes)) {
             return null;
         }
-        LongUnaryOperator part = keepsAlive ? Admission::forJobs : Admission::forValues;
-        if (endangersTeams(part, growth, commandBytes)) {
-            return """
-                    the rest of the state is kept for other teams, of which each can use %s bytes of memory; \
-                    delete values or nodes%s, or raise the size of the state""".formatted(
-                    context.shares.share(),
-                    growth.namespaces().isEmpty()
-                            ? ""
-                            : " in namespace \"" + growth.namespaces().getFirst() + '"');
-        }
-        return nearlyFull || isCrowded(part, growth, commandBytes)
-                ? reasonAgainstShares(growth, max, keepsAlive ? LOCK_SHARES_MAX : Integer.MAX_VALUE)
-                : null;
+        return endangersTeams(Admission::forValues, growth, commandBytes)
+                ? keptForTeams(growth)
+                : reasonAgainstShares(growth, forValues(memoryMax), Integer.MAX_VALUE);
+    }
+
+    private String keptForTeams(Growth growth) {
+        return """
+                the rest of the state is kept for other teams, of which each can use %s bytes of memory; free \
+                space in namespace "%s", or raise the size of the state"""
+                .formatted(context.shares.share(), growth.namespaces().getFirst());
     }
 
     /** With many teams, guaranteed shares are small. So the last free eighth is for those who have little. */

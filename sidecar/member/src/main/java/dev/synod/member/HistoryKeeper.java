@@ -5,7 +5,6 @@ import dev.synod.state.CommandCodec;
 import dev.synod.state.Limits;
 import dev.synod.state.StateMachine;
 import java.util.ArrayDeque;
-import java.util.List;
 
 /**
  * Limits the history of values on the leader. It proposes a compaction when revisions are older than the time
@@ -16,7 +15,8 @@ final class HistoryKeeper extends Part {
     /** Time between two entries whose only effect is a comparison of digests. */
     private static final long COMPARE_NANOS = 1_000_000_000;
 
-    private static final long ADD_UP_NANOS = 100_000_000;
+    /** The shares of teams leave at least one part of this many to history, which watches need to resume. */
+    private static final int LEAST_PART = 32;
 
     private record Sample(long atNanos, long revision) {}
 
@@ -39,11 +39,6 @@ final class HistoryKeeper extends Part {
     private final Digests digests;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private int underWay;
-    /**
-     * The unused shares of teams, which history must leave free. It is too expensive to add up in each step.
-     */
-    private long keptForTeams;
-    private long addUpAtNanos = Long.MIN_VALUE;
     private long compareAtNanos = Long.MIN_VALUE;
 
     HistoryKeeper(MemberContext context, Proposals proposals, Leases leases, Digests digests) {
@@ -70,16 +65,12 @@ final class HistoryKeeper extends Part {
                 && context.nowNanos() - samples.getFirst().atNanos() >= options.historyNanos()) {
             old = samples.removeFirst().revision();
         }
-        if (context.nowNanos() >= addUpAtNanos) {
-            addUpAtNanos = context.nowNanos() + ADD_UP_NANOS;
-            keptForTeams = context.shares.keptFrom(List.of());
-        }
         long revision = state.revision();
         long target = Math.max(old, revision - options.historyRevisions());
-        boolean large = fills(state.historyBytes(), state.bytes() + TeamShares.dataIn(keptForTeams),
-                state.bytesMax());
+        long kept = context.shares.keptLately();
         long memoryMax = Limits.memoryMax(state.bytesMax());
-        if (large || fills(state.historyMemoryBytes(), state.memoryBytes() + keptForTeams, memoryMax)) {
+        if (fills(state.historyBytes(), state.bytes(), TeamShares.dataIn(kept), state.bytesMax())
+                || fills(state.historyMemoryBytes(), state.memoryBytes(), kept, memoryMax)) {
             target = Math.max(target, revision - (revision - state.compactedRevision()) / 2);
         }
         // Not one entry for each revision: compacts a tenth at a time, unless time or space requires more.
@@ -93,9 +84,11 @@ final class HistoryKeeper extends Part {
         }
     }
 
-    /** Whether history takes more than a third of the space for values that current data leave free. */
-    private static boolean fills(long history, long all, long max) {
-        return history > Math.max(0, Admission.forValues(max) - (all - history)) / SPACE_PART;
+    /** Whether history takes more than a third of the space that current values and teams leave free. */
+    private static boolean fills(long history, long all, long keptForTeams, long max) {
+        long free = Math.max(0, Admission.forValues(max) - (all - history));
+        return history > Math.max((free - keptForTeams) / SPACE_PART,
+                Math.min(free / SPACE_PART, max / LEAST_PART));
     }
 
     private void compact(long revision) {

@@ -374,6 +374,11 @@ public final class Member {
         context.shares.set(namespaces);
     }
 
+    /** The memory that is kept free for the shares of teams. */
+    public long memoryBytesKept() {
+        return context.shares.keptLately();
+    }
+
     /** The state as far as this member has applied it; to be read only, between steps. */
     public StateMachine state() {
         return context.state();

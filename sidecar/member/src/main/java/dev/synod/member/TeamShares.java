@@ -14,10 +14,14 @@ import java.util.TreeSet;
  * space. All sizes are bytes of memory, because only these are counted for each namespace.
  */
 final class TeamShares {
+    private static final long ADD_UP_NANOS = 100_000_000;
+
     private final MemberContext context;
     /** What the commands add that are proposed, and not yet applied. */
     private final TreeMap<String, Long> underWay = new TreeMap<>();
     private Set<String> teams = Set.of();
+    private long kept;
+    private long addUpAtNanos = Long.MIN_VALUE;
 
     TeamShares(MemberContext context) {
         this.context = context;
@@ -64,9 +68,14 @@ final class TeamShares {
      */
     long keptFrom(List<String> namespaces) {
         String own = namespaces.size() == 1 ? namespaces.getFirst() : "";
-        long kept = 0;
-        for (String team : teams) {
-            kept += team.equals(own) ? 0 : unused(team);
+        return teams.stream().filter(team -> !team.equals(own)).mapToLong(this::unused).sum();
+    }
+
+    /** What was kept for all teams a moment ago. It is too expensive to add up in each step. */
+    long keptLately() {
+        if (context.nowNanos() >= addUpAtNanos) {
+            addUpAtNanos = context.nowNanos() + ADD_UP_NANOS;
+            kept = keptFrom(List.of());
         }
         return kept;
     }

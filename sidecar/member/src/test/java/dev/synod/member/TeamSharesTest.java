@@ -135,11 +135,10 @@ final class TeamSharesTest {
             long stored = 0;
             for (Reply reply = null; !(reply instanceof Reply.Refused); stored += LARGE) {
                 String name = "/" + ++names;
-                if (random.nextInt(4) > 0) {
+                if (random.nextInt(4) > 0 || team.equals("no-team")) {
                     reply = put(team + name);
                 } else {
-                    reply = create(session, changes + 1,
-                            team.equals("no-team") ? name : "/teams/" + team + name);
+                    reply = create(session, changes + 1, "/teams/" + team + name);
                     changes += reply instanceof Reply.Refused ? 0 : 1;
                 }
             }
@@ -172,6 +171,24 @@ final class TeamSharesTest {
         fill(i -> put("modest/" + i));
 
         assertThat(node.member.state().memoryBytesOf("modest") * 3 / 4).isGreaterThan(guaranteed(5));
+    }
+
+    /** As after an upgrade from a release that kept no shares. */
+    @Test
+    void teamsThatAreAddedToAHalfFullStateStopNoLockNoNodeOutsideAndKeepHistory() {
+        IntStream.range(0, 65).forEach(i -> assertThat(put("default/" + i)).isInstanceOf(Reply.Committed.class));
+        separate(3);
+
+        assertThat(put("default/more")).isInstanceOf(Reply.Refused.class);
+        long session = session("anybody");
+        assertThat(lock(session, "default/lock")).isInstanceOf(Reply.Granted.class);
+        assertThat(lock(session, "shared/lock")).isInstanceOf(Reply.Granted.class);
+        assertThat(create(session, 1, "/outside")).isEqualTo(new Reply.Done(true));
+        put("modest/a");
+        put("modest/a");
+        cluster.pass(1_000);
+        assertThat(node.member.state().historyBytes()).isGreaterThan(LARGE);
+        assertThat(node.member.memoryBytesKept()).isGreaterThan(2 * guaranteed(3));
     }
 
     @ParameterizedTest

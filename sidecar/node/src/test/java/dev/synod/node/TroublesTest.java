@@ -222,7 +222,9 @@ final class TroublesTest {
         GroupMetricsTest.storeCrashing(member);
 
         awaitTroubles("stuck", "shipping: KIND_LOCK common/stuck REASON_STUCK old-0");
-        awaitTroubles("orders", ": KIND_GROUP shop/orders REASON_FAILING");
+        // The stored replica takes no shard, so the group is soon unserved too.
+        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(troubles("orders"))
+                .contains(": KIND_GROUP shop/orders REASON_FAILING").allMatch(it -> it.startsWith(": ")));
     }
 
     @Test

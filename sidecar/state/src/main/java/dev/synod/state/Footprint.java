@@ -40,6 +40,7 @@ final class Footprint {
     /** Apart from the others, because a client of a store can make up any number of these namespaces. */
     private final Map<String, Long> inStores = new TreeMap<>();
     private final Map<String, Long> sessionsByTeam = new TreeMap<>();
+    private final Map<String, Long> claimsByNamespace = new TreeMap<>();
     private long total;
 
     /** Bytes of memory that all elements take. */
@@ -50,6 +51,11 @@ final class Footprint {
     /** Bytes of memory that the locks, elections and values of a namespace take. */
     long of(String namespace) {
         return byNamespace.getOrDefault(namespace, 0L);
+    }
+
+    /** The part of {@link #of} that locks and elections take. */
+    long ofClaims(String namespace) {
+        return claimsByNamespace.getOrDefault(namespace, 0L);
     }
 
     /** Bytes of memory that stores take for a namespace. */
@@ -119,6 +125,7 @@ final class Footprint {
         if (name.isEmpty()) {
             change(bytes);
         } else {
+            count(claimsByNamespace, namespaceOf(name), bytes);
             change(name, bytes);
         }
     }

@@ -315,6 +315,11 @@ public final class StateMachine {
         return ledger.tally().footprint().of(namespace);
     }
 
+    /** The part of {@link #memoryBytesOf} that locks and elections take. */
+    public long claimMemoryBytesOf(String namespace) {
+        return ledger.tally().footprint().ofClaims(namespace);
+    }
+
     /** The memory that stores take for a namespace, in addition to {@link #memoryBytesOf}. */
     public long storeMemoryBytesOf(String namespace) {
         return ledger.tally().footprint().inStores(namespace);

@@ -581,6 +581,7 @@ public final class MemberLoop {
                 state.bytesMax(),
                 state.memoryBytes(),
                 Limits.memoryMax(state.bytesMax()),
+                running == null ? 0 : running.memoryBytesKept(),
                 running == null ? 0 : running.sessionsAttached(),
                 running == null ? 0 : running.watches(),
                 replica == null ? 0 : replica.followersInSync(),

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     does not
  * @param stateBytes size of the state, limited by {@code stateBytesMax}
  * @param stateMemoryBytes memory that the state uses, limited by {@code stateMemoryBytesMax}
+ * @param stateMemoryBytesKept memory that is kept free for the shares of teams
  * @param followersInSync other voters that answer this leader and receive its entries
  * @param snapshotFailure why it cannot write a snapshot; otherwise null
  * @param slowness whether its disk or its processor makes it slow
@@ -57,6 +58,7 @@ public record NodeStatus(
         long stateBytesMax,
         long stateMemoryBytes,
         long stateMemoryBytesMax,
+        long stateMemoryBytesKept,
         int sessionsAttached,
         int watches,
         int followersInSync,

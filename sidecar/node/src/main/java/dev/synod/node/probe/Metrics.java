@@ -137,6 +137,8 @@ public final class Metrics implements AutoCloseable {
                 NodeStatus::stateMemoryBytes);
         gauge("synod.state.memory.bytes.max", "maximum memory for the state",
                 NodeStatus::stateMemoryBytesMax);
+        gauge("synod.state.memory.bytes.kept", "memory that is kept free for the shares of teams",
+                NodeStatus::stateMemoryBytesKept);
         gauge("synod.sessions.attached", "sessions attached to this member",
                 NodeStatus::sessionsAttached);
         gauge("synod.watches", "open watches on this member", NodeStatus::watches);
