@@ -249,12 +249,14 @@ final class SharedNamesTest {
         assertThat(connect("secret").values().get("@catalog/public/a")).isEmpty();
         assertThat(keys(KeyRange.between("@catalog/public/", "@catalog/public0"))).isEmpty();
         var token = billing.lock("own").acquire().fencingToken();
+        Value jobRecord = Value.of("synod-job 1\n@daily\tUTC\t3600\t1\tweb\t1\t2\t0\t0\t0\t\t0\t0\t0\t");
 
         List<ThrowingCallable> denied = List.of(
                 () -> values.get("@secret/a"),
                 () -> values.get("@test/a"),
                 () -> values.get("@billing2/a"),
                 () -> values.put("@catalog/public/a", ONE),
+                () -> values.putIfRevision("@secret/_synod-job/a", jobRecord, 0),
                 () -> values.list(KeyRange.prefix("@catalog/")),
                 () -> values.list(KeyRange.between("@catalog/public/", "@catalog/~")),
                 () -> values.deleteAll(KeyRange.prefix("@inbox/")),

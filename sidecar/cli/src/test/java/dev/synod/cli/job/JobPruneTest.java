@@ -99,7 +99,7 @@ final class JobPruneTest {
             for (int i = 0; i < 5_000; i++) {
                 put("pr-" + i, "_synod-job/job-", 5, OLD);
             }
-        }).hasMessageContaining("RESOURCE_EXHAUSTED");
+        }).hasMessageContaining("STATE_QUOTA");
 
         Run run = ask("job prune --idle 168h -A");
 

@@ -8,6 +8,7 @@ import dev.synod.member.Answer;
 import dev.synod.node.testing.LoopbackMember;
 import dev.synod.state.Command;
 import dev.synod.state.Operation;
+import dev.synod.state.Reply;
 import dev.synod.state.Request;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +23,7 @@ final class StoredValues {
                 .map(key -> new Operation.Put(key, Bytes.of(text.getBytes(UTF_8))))
                 .toArray(Operation[]::new));
         assertThat(member.node().coordinator().submit(puts, Duration.ofMinutes(1)).join())
-                .isInstanceOf(Answer.Replied.class);
+                .isInstanceOfSatisfying(Answer.Replied.class,
+                        answer -> assertThat(answer.reply()).isInstanceOf(Reply.Committed.class));
     }
 }

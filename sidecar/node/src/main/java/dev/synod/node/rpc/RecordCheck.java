@@ -7,6 +7,7 @@ import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.job.JobRecord;
+import dev.synod.job.RestoredJobs;
 import dev.synod.state.KeySelection;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -18,6 +19,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,13 @@ public final class RecordCheck implements ServerInterceptor {
                 ? Errors.invalid(ErrorReason.ERROR_REASON_NAME_INVALID,
                         List.of(Errors.violation("key", refusal("key"))))
                 : null;
+    }
+
+    /** No sidecar changes the note of a restore, so members refuse that whatever an agent has checked. */
+    public static void refuseNote(String key) {
+        if (ScopedNames.local(key).equals(RestoredJobs.NOTE_KEY)) {
+            throw Objects.requireNonNull(refusalOfKey(key));
+        }
     }
 
     @Override

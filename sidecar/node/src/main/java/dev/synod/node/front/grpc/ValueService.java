@@ -22,6 +22,7 @@ import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchValuesRequest;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.job.JobRecord;
+import dev.synod.node.rpc.RecordCheck;
 import dev.synod.member.Consistency;
 import dev.synod.member.WatchTarget;
 import dev.synod.node.core.Coordinator;
@@ -159,6 +160,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         calls.answer(out, fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
             String key = fields.keyOfPut(namespace, "key", request.getKey());
+            RecordCheck.refuseNote(request.getKey());
             Bytes value = fields.value("value", request.getValue());
             long bound = fields.own("bound_session_id", request.getBoundSessionId());
             var operation = new Operation.Put(key, value, bound);
@@ -181,6 +183,7 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         calls.answer(out, fields -> {
             Namespace namespace = fields.namespace(request.getNamespace());
             String key = fields.name(namespace, "key", request.getKey());
+            RecordCheck.refuseNote(request.getKey());
             var operation = new Operation.Delete(KeyRange.of(key));
             long at = fields.natural("if_mod_revision", request.getIfModRevision());
             List<Fence> fences = fields.fences(namespace, request.getFencesList());
