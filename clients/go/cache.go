@@ -139,7 +139,8 @@ func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 func (k *Cache) show(newest *Snapshot, revision int64) {
 	now := time.Now()
 	if k.hasBroken && !k.awaitsBoundKeys { // a further outage does not extend the wait
-		k.graceUntil, k.registered = now.Add(min(now.Sub(k.heard), graceMax)), k.snapshot.Load().bound
+		grace := max(k.graceUntil.Sub(now), min(now.Sub(k.heard), graceMax)) // nor does it shorten it
+		k.graceUntil, k.registered = now.Add(grace), k.snapshot.Load().bound
 	}
 	k.heard, k.hasBroken = now, false
 	k.awaitsBoundKeys = newest.bound < k.registered && now.Before(k.graceUntil)

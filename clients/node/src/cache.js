@@ -191,7 +191,7 @@ export class Cache {
   #show(newest, revision) {
     const now = performance.now();
     if (this.#values && this.#hasBroken && !this.#awaitsBoundKeys) { // a further outage does not extend the wait
-      const untilMs = now + Math.min(now - this.#heardMs, GRACE_MS_MAX);
+      const untilMs = Math.max(this.#grace.untilMs, now + Math.min(now - this.#heardMs, GRACE_MS_MAX));
       this.#grace = { untilMs, boundKeys: Snapshot.boundKeys(this.#values) };
     }
     this.#heardMs = now;

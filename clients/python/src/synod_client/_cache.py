@@ -235,7 +235,8 @@ class Cache(ProcessBound):
         """The outage that has cut this client off may also have ended the sessions of live servers."""
         silence, self._heard = now() - self._heard, now()
         if self._has_broken and not self._awaits_bound_keys:  # a further outage does not extend the wait
-            self._grace_until, self._bound_before = now() + min(silence, _GRACE_SECONDS_MAX), self._bound
+            self._grace_until = max(self._grace_until, now() + min(silence, _GRACE_SECONDS_MAX))
+            self._bound_before = self._bound
         self._has_broken = False
         self._awaits_bound_keys = state.bound < self._bound_before and now() < self._grace_until
         if self._awaits_bound_keys:

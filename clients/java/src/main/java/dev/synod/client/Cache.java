@@ -282,7 +282,8 @@ public final class Cache implements AutoCloseable {
     private void show(long at) {
         long nowNanos = client.time().nanos();
         if (revision >= 0 && hasBroken && !awaitsBoundKeys) { // a further outage does not extend the wait
-            graceUntilNanos = nowNanos + Math.min(nowNanos - heardNanos, GRACE_NANOS_MAX);
+            long leftNanos = boundBeforeOutage > 0 ? graceUntilNanos - nowNanos : 0; // nor does it shorten it
+            graceUntilNanos = nowNanos + Math.max(leftNanos, Math.min(nowNanos - heardNanos, GRACE_NANOS_MAX));
             boundBeforeOutage = view.boundKeys();
         }
         heardNanos = nowNanos;

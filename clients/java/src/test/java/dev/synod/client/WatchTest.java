@@ -352,6 +352,12 @@ class WatchTest {
             watch.onNext(begun(1));
             await().until(cache::isCurrent);
             watch = afterOutage(watch, stopped, 4);
+            watch.onNext(bookmark(1));
+            await().until(cache::isCurrent);
+            watch = afterOutage(watch, stopped, 0); // which must not shorten the wait
+            watch.onNext(bookmark(1));
+            await().until(cache::isCurrent);
+            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(1));
             watch.onNext(changes(2, deletion("a/1", 2)));
             watch.onNext(bookmark(2));
             await().until(() -> !cache.isCurrent());
