@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"iter"
+	"sync/atomic"
 
 	"google.golang.org/grpc/codes"
 
@@ -35,18 +36,29 @@ func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64)
 		request := &pb.ListValuesRequest{Namespace: c.namespace, Range: under(prefix), PageSize: 1, KeysOnly: true}
 		return read(ctx, c, c.values().ListValues, request)
 	}
-	if fromRevision == 0 {
-		err := (&watcher{client: c, name: prefix}).run(ctx, func(ctx context.Context) error {
+	begin := func() (position int64, err error) {
+		if fromRevision != 0 {
+			return fromRevision, nil
+		}
+		err = (&watcher{client: c, name: prefix}).run(ctx, func(ctx context.Context) error {
 			page, err := probe(ctx)
-			fromRevision = page.GetRevision() + 1
+			position = page.GetRevision() + 1
 			return err
 		})
-		if err != nil {
-			return func(yield func(Batch, error) bool) { yield(Batch{}, err) }
-		}
+		return position, err
 	}
+	first, firstErr := begin()
+	var hasLooped atomic.Bool
 	return func(yield func(Batch, error) bool) {
-		w, position, cluster := &watcher{client: c, name: prefix}, fromRevision, ""
+		position, err := first, firstErr
+		if hasLooped.Swap(true) { // a further loop must not repeat the changes of the first
+			position, err = begin()
+		}
+		if err != nil {
+			yield(Batch{}, err)
+			return
+		}
+		w, cluster := &watcher{client: c, name: prefix}, ""
 		var gap error
 		apply := func(message *pb.WatchValuesResponse) bool {
 			id := message.GetCreated().GetClusterId() // empty in later messages
@@ -69,7 +81,7 @@ func (c *Client) Batches(ctx context.Context, prefix string, fromRevision int64)
 			}
 			return true
 		}
-		err := w.run(ctx, func(ctx context.Context) error {
+		err = w.run(ctx, func(ctx context.Context) error {
 			if _, err := probe(ctx); err != nil {
 				return err
 			}

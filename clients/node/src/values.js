@@ -8,7 +8,7 @@ import { readOptions } from "./options.js";
 import { Scope } from "./scope.js";
 import { toCompare, toEntry, toOperation, toRange, toResult, toValue } from "./transaction.js";
 import { Attempt, Attempts, Conflict, OUTDATED } from "./updates.js";
-import { begun, readBatches, views } from "./watch.js";
+import { itemsIn, readBatches, views } from "./watch.js";
 
 /** @import { Candidate } from "./candidate.js" */
 /** @import { WatchOptions } from "./client.js" */
@@ -333,7 +333,7 @@ export class Values {
    * @returns {AsyncGenerator<Batch, void>}
    */
   batches(prefix = "", options) {
-    return begun(this.#batches("batches", prefix, options, arguments[2]), (batch) => [batch]);
+    return itemsIn(this.#batches("batches", prefix, options, arguments[2]), (batch) => [batch]);
   }
 
   /**
@@ -344,20 +344,27 @@ export class Values {
    * @returns {AsyncGenerator<Change, void>}
    */
   changes(prefix = "", options) {
-    return begun(this.#batches("changes", prefix, options, arguments[2]), (batch) => batch.changes);
+    return itemsIn(this.#batches("changes", prefix, options, arguments[2]), (batch) => batch.changes);
   }
 
   /**
+   * Finds the beginning now, and not when the loop begins, which would miss the writes until then.
    * @param {"batches" | "changes"} call
    * @param {string} prefix
    * @param {ChangeOptions | undefined} options
    * @param {unknown} surplus
    */
-  async *#batches(call, prefix, options, surplus) {
+  async #batches(call, prefix, options, surplus) {
     const { fromRevision = 0n, signal } = readOptions(call, options, surplus);
     const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
     const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
-    yield* this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
+    const stream = () => this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
+    if (!position.next) {
+      const probe = stream();
+      await probe.next();
+      await probe.return(); // there may never be a loop
+    }
+    return stream();
   }
 
   /** @param {Fences} [whileHeld] */

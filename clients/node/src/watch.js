@@ -105,18 +105,16 @@ export async function* readBatches(messages, position) {
 }
 
 /**
- * Opens a stream of `readBatches` now, and not when the loop begins, which would miss the writes until then.
+ * Yields the items of a stream of `readBatches`.
  * @template T
- * @param {AsyncGenerator<Batch | undefined, void>} stream
+ * @param {Promise<AsyncIterable<Batch | undefined>>} opening
  * @param {(batch: Batch) => T[]} itemsOf
  * @returns {AsyncGenerator<T, void>}
  */
-export function begun(stream, itemsOf) {
-  const first = stream.next();
-  first.catch(() => {}); // the loop reports the error
+export function itemsIn(opening, itemsOf) {
+  opening.catch(() => {}); // the loop reports the error
   return (async function* () {
-    await first;
-    for await (const batch of stream) if (batch) yield* itemsOf(batch);
+    for await (const batch of await opening) if (batch) yield* itemsOf(batch);
   })();
 }
 

@@ -13,7 +13,9 @@ import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.shedlock.SynodLockProvider;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -52,10 +54,16 @@ public final class Plain {
     }
 
     private static void runJob(Coordination synod) throws InterruptedException {
-        Job yearly = synod.job("invoices", "@every 8760h");
-        JobTask<RuntimeException> write = run -> synod.values().whileHeld(run)
-                .put("invoices", Value.of(run.planned().toString()));
-        require(yearly.runDue(write) && !yearly.runDue(write), "a planned time starts once");
+        Job often = synod.job("invoices", "@every 2s");
+        List<Instant> planned = new CopyOnWriteArrayList<>();
+        JobTask<RuntimeException> write = run -> {
+            synod.values().whileHeld(run).put("invoices", Value.of(run.planned().toString()));
+            planned.add(run.planned());
+        };
+        while (planned.size() < 2) {
+            often.runDue(write);
+        }
+        require(planned.getFirst().isBefore(planned.getLast()), "a planned time starts once");
         try {
             synod.job("never", "0 3 30 2 *").start(write).close();
             require(false, "February 30 is refused");

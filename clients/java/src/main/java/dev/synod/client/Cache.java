@@ -283,7 +283,8 @@ public final class Cache implements AutoCloseable {
         long nowNanos = client.time().nanos();
         if (revision >= 0 && hasBroken && !awaitsBoundKeys) { // a further outage does not extend the wait
             long leftNanos = boundBeforeOutage > 0 ? graceUntilNanos - nowNanos : 0; // nor does it shorten it
-            graceUntilNanos = nowNanos + Math.max(leftNanos, Math.min(nowNanos - heardNanos, GRACE_NANOS_MAX));
+            graceUntilNanos =
+                    nowNanos + Math.max(leftNanos, Math.min(nowNanos - heardNanos, GRACE_NANOS_MAX));
             boundBeforeOutage = view.boundKeys();
         }
         heardNanos = nowNanos;

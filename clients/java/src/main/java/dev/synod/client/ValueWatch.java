@@ -73,14 +73,14 @@ final class ValueWatch implements Watch {
         return this;
     }
 
-    /** Returns when every later write will be reported. Otherwise it closes the watch, and throws. */
+    /** Returns when every later write will be reported. Like the watch itself, it outlasts any outage. */
     void awaitBeginning() {
+        client.loop().later(() -> {
+            if (!begun.isDone()) {
+                client.warn("a watch of values has not begun yet, so its call waits; check the sidecar");
+            }
+        }, client.callNanos());
         try {
-            Client.awaitBriefly(client.link().startup().over(), false); // no call counts this time
-            client.loop().later(() -> begun.completeExceptionally(new CoordinationException(
-                    Status.Code.UNAVAILABLE, ErrorReason.ERROR_REASON_NO_LEADER, """
-                            the watch has not begun in time, so it could miss writes; check the sidecar and \
-                            its quorum, and try again""")), client.callNanos());
             Client.awaitBriefly(begun, false);
         } catch (CoordinationException failure) {
             close();

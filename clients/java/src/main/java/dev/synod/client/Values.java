@@ -349,10 +349,9 @@ public final class Values {
 
     /**
      * Reports all changes of a range from now on: the listener gets every write that begins after this call
-     * has returned.
+     * has returned. So in an outage, the call waits until the cluster answers again.
      *
-     * @throws CoordinationException with the status UNAVAILABLE if the watch has not begun within the timeout
-     *     of calls
+     * @throws CoordinationException with the status CANCELLED if the thread is interrupted meanwhile
      */
     public Watch watch(KeyRange range, ValueListener listener) {
         return watch(range, 0, listener);

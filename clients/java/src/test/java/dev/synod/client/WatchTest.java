@@ -88,16 +88,14 @@ class WatchTest {
     }
 
     @Test
-    void failsIfItCannotBeginInTime() throws Exception {
+    void beginsAfterAnOutageThatIsLongerThanACall() throws Exception {
         var opening = watch(recorder);
-        stream();
+        StreamObserver<WatchValuesResponse> second = afterOutage(stream(), time, 60);
+        assertThat(opening).isNotDone();
 
-        await().until(() -> {
-            time.pauseProcess(TimeUnit.SECONDS.toNanos(1));
-            return opening.isDone();
-        });
+        second.onNext(begun(10));
 
-        assertThatThrownBy(opening::get).hasMessageContaining("could miss writes");
+        assertThat(opening.get().ended()).isNotDone();
     }
 
     @Test

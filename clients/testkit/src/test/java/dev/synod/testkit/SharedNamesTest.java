@@ -256,7 +256,7 @@ final class SharedNamesTest {
                 () -> values.get("@test/a"),
                 () -> values.get("@billing2/a"),
                 () -> values.put("@catalog/public/a", ONE),
-                () -> values.putIfRevision("@secret/_synod-job/a", jobRecord, 0),
+                () -> values.putIf("@secret/_synod-job/a", jobRecord, 0),
                 () -> values.list(KeyRange.prefix("@catalog/")),
                 () -> values.list(KeyRange.between("@catalog/public/", "@catalog/~")),
                 () -> values.deleteAll(KeyRange.prefix("@inbox/")),

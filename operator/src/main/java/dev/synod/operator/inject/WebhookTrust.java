@@ -74,7 +74,8 @@ final class WebhookTrust extends X509ExtendedKeyManager {
     /** Whether only a reader of the configurations can know this path. */
     boolean isSecret(String path) {
         return paths.values().stream()
-                .anyMatch(secret -> MessageDigest.isEqual(path.getBytes(US_ASCII), secret.getBytes(US_ASCII)));
+                .anyMatch(
+                        secret -> MessageDigest.isEqual(path.getBytes(US_ASCII), secret.getBytes(US_ASCII)));
     }
 
     /** Adds the authority and a path to the configurations if they are missing, as after a replacement. */

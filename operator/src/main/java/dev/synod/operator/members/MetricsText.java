@@ -101,7 +101,8 @@ final class MetricsText {
             Matcher comment = COMMENT.matcher(line);
             if (sample.matches() && (sample.group(2) == null || areValid(sample.group(2)))) {
                 families.computeIfAbsent(familyOf(sample.group(1)), _ -> new StringBuilder())
-                        .append(sample.group(1)).append(sample.group(2) == null ? " " : " ," + sample.group(2))
+                        .append(sample.group(1))
+                        .append(sample.group(2) == null ? " " : " ," + sample.group(2))
                         .append("} ").append(sample.group(3)).append('\n');
             } else if (comment.matches() && comments.size() < COMMENTS_MAX) {
                 comments.putIfAbsent(comment.group(comment.group(1) == null ? 2 : 1), line);
@@ -144,7 +145,8 @@ final class MetricsText {
                 part.names.namespace(), part.names.pod(part.slot), part.names.cluster(),
                 part.slot.set() == PodSet.VOTERS ? "voter" : "observer");
         var compressed = new ByteArrayInputStream(Objects.requireNonNull(part.families.get(family)));
-        try (var lines = new BufferedReader(new InputStreamReader(new InflaterInputStream(compressed), UTF_8))) {
+        try (var lines =
+                new BufferedReader(new InputStreamReader(new InflaterInputStream(compressed), UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 int space = line.indexOf(' ');
                 out.write(line.substring(0, space) + own + line.substring(space + 1) + "\n");

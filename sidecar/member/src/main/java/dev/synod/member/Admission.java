@@ -178,7 +178,8 @@ final class Admission {
     }
 
     private boolean isStepOfJob(Bytes command) {
-        return command.length() <= JOB_COMMAND_BYTES_MAX && context.state().jobStepOf(command) != JobStep.NONE;
+        return command.length() <= JOB_COMMAND_BYTES_MAX
+                && context.state().jobStepOf(command) != JobStep.NONE;
     }
 
     /** Locks and sessions of others may have taken a part of that share, so it can reach into the reserve. */
@@ -277,8 +278,8 @@ final class Admission {
 
     private String keptForTeams(Growth growth) {
         return """
-                the rest of the state is kept for other teams, of which each can use %s bytes of memory; free \
-                space in namespace "%s", or raise the size of the state"""
+                the rest of the state is kept for other teams, of which each can use %s bytes of memory; \
+                free space in namespace "%s", or raise the size of the state"""
                 .formatted(context.shares.share(), growth.namespaces().getFirst());
     }
 

@@ -176,7 +176,8 @@ final class TeamSharesTest {
     /** As after an upgrade from a release that kept no shares. */
     @Test
     void teamsThatAreAddedToAHalfFullStateStopNoLockNoNodeOutsideAndKeepHistory() {
-        IntStream.range(0, 65).forEach(i -> assertThat(put("default/" + i)).isInstanceOf(Reply.Committed.class));
+        IntStream.range(0, 65)
+                .forEach(i -> assertThat(put("default/" + i)).isInstanceOf(Reply.Committed.class));
         separate(3);
 
         assertThat(put("default/more")).isInstanceOf(Reply.Refused.class);

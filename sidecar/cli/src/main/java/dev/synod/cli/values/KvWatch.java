@@ -77,13 +77,16 @@ final class KvWatch implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         // Without a sidecar, this fails, but the client would wait.
+        long now;
         try (SidecarConnection sidecar = options.open()) {
-            sidecar.values().listValues(ListValuesRequest.newBuilder().setNamespace(options.namespace())
-                    .setRange(Values.range(key, prefix)).setKeysOnly(true).setPageSize(1).build());
+            now = sidecar.values().listValues(ListValuesRequest.newBuilder().setNamespace(options.namespace())
+                    .setRange(Values.range(key, prefix)).setKeysOnly(true).setPageSize(1).build())
+                    .getRevision();
         }
         KeyRange range = prefix ? KeyRange.prefix(key) : KeyRange.key(key);
         try (Coordination coordination = options.client().withoutSession().connect();
-                Watch watch = coordination.values().watch(range, from, new Listener())) {
+                Watch watch =
+                        coordination.values().watch(range, from == 0 ? now + 1 : from, new Listener())) {
             heardAt = System.nanoTime();
             CompletableFuture<Object> over = CompletableFuture.anyOf(enough, watch.ended());
             while (!isOver(over)) {
