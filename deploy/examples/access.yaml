@@ -94,6 +94,8 @@ spec:
       labels:
         app: reports
         synod.dev/agent-of: shop
+      annotations:
+        consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
     spec:
       initContainers:
         # Added by synodctl inject --cluster shop --agent reports, with the Secret of this agent.

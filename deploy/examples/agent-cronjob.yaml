@@ -19,6 +19,8 @@ spec:
           labels:
             app: nightly
             synod.dev/agent-of: minimal
+          annotations:
+            consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
         spec:
           restartPolicy: Never
           initContainers:

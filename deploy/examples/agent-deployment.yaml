@@ -17,6 +17,8 @@ spec:
       labels:
         app: worker
         synod.dev/agent-of: minimal
+      annotations:
+        consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
     spec:
       initContainers:
         # Added by synodctl inject --cluster minimal. The agent starts before the application and ends after it.

@@ -14,6 +14,8 @@ spec:
       labels:
         app: publish
         synod.dev/agent-of: minimal
+      annotations:
+        consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
     spec:
       restartPolicy: OnFailure
       initContainers:

@@ -36,6 +36,7 @@ spec:
         note: "b"
         synod.dev/pod-hash: "401ab58b6fbe0dc5"
         synod.dev/app-images: "app=app:1"
+        consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
       labels:
         app.kubernetes.io/component: "coordination"
         app.kubernetes.io/instance: "orders"

@@ -36,6 +36,7 @@ spec:
         note: "b"
         synod.dev/pod-hash: "1f0342ed8c690131"
         synod.dev/app-images: "app=app:1"
+        consul.hashicorp.com/transparent-proxy-exclude-inbound-ports: "7403"
       labels:
         app.kubernetes.io/component: "coordination"
         app.kubernetes.io/instance: "orders"

@@ -2,6 +2,7 @@ package dev.synod.operator.model;
 
 import dev.synod.crd.Labels;
 import dev.synod.operator.plan.PodSet;
+import dev.synod.spec.inject.ConsulPorts;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -9,6 +10,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -47,6 +49,12 @@ final class MemberSet {
                 .addToAnnotations(AppImages.ANNOTATION, AppImages.text(pod.getSpec().getContainers()))
                 .endMetadata().build();
         PodMetadata.add(desired.spec().pods(), template.getMetadata());
+        if (desired.spec().template() != null) { // only then is the member an init container
+            Map<String, String> annotations = template.getMetadata().getAnnotations();
+            annotations.put(ConsulPorts.ANNOTATION,
+                    ConsulPorts.merged(annotations.getOrDefault(ConsulPorts.ANNOTATION, ""), List.of(),
+                            List.of(desired.spec().sidecar().ports().probes())));
+        }
         MemberPod.addClientSettings(desired, template.getSpec());
         Spreading.makeRevocable(desired, set, template);
         if (desired.hasDefaultPriority()) {

@@ -8,6 +8,7 @@ import dev.synod.node.settings.Setting;
 import dev.synod.operator.plan.PodSet;
 import dev.synod.repository.Repository;
 import dev.synod.spec.SidecarMemory;
+import dev.synod.spec.inject.ConsulPorts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -382,6 +383,16 @@ final class DesiredObjectsTest {
                 compact.podHash(PodSet.VOTERS), compact.podHash(PodSet.OBSERVERS)))
                 .containsExactly("456dce0c014f8c79", "648c9c63c4ab23f3", "1f0342ed8c690131",
                         "d0e1bf6d7459913c");
+    }
+
+    @Test
+    void consulLetsTheKubeletProbeAMemberThatIsAnInitContainer() {
+        String own = "pods: {annotations: {%s: '9090'}}\n".formatted(ConsulPorts.ANNOTATION);
+
+        assertThat(set(own + Clusters.COMPACT).getSpec().getTemplate().getMetadata().getAnnotations())
+                .containsEntry(ConsulPorts.ANNOTATION, "9090,7403");
+        assertThat(set("voters: {}").getSpec().getTemplate().getMetadata().getAnnotations())
+                .doesNotContainKey(ConsulPorts.ANNOTATION);
     }
 
     @Test

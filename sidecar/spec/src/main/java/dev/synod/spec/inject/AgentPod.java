@@ -155,6 +155,7 @@ public final class AgentPod {
                         : Fields.text(Fields.named(Fields.list(sidecar, "env"), NAMESPACE), "value"),
                         AgentContainer.decidesReadiness(sidecar),
                         Fields.text(Fields.named(Fields.list(sidecar, "env"), FINISH_SECONDS), "value"));
+        List<Integer> previousPorts = isNew ? List.of() : portsOfKubelet(sidecar, applications);
         List<String> previousSources = Fields.list(sidecar, "envFrom").stream().map(AgentPod::configMap)
                 .filter(name -> name.endsWith(Agent.Cluster.SUFFIX) || name.endsWith(Agent.Binding.SUFFIX))
                 .toList();
@@ -202,10 +203,22 @@ public final class AgentPod {
         new LeaderInjection(pod, sidecar, agent.ports()).write(hasNamespace(sidecar, agent));
         Optional<String> ofJobs = jobs.write(hasNamespace(sidecar, agent));
         hasNewJobSecret = JobSecret.write(applications, sidecar, annotations.hasJobs());
+        Map<String, Object> written = Fields.createdObject(Fields.object(pod, "metadata"), "annotations");
+        written.put(ConsulPorts.ANNOTATION, ConsulPorts.merged(Fields.text(written, ConsulPorts.ANNOTATION),
+                previousPorts, portsOfKubelet(sidecar, applications)));
         Optional<String> ofResources = resources.warning(Fields.object(sidecar, "resources"));
         lacksNamespace = withoutNamespace;
         Optional<String> ofNames = withoutNamespace ? Optional.of(NO_NAMESPACE) : ofJobs;
         return Stream.concat(ofNames.stream(), ofResources.stream()).reduce((a, b) -> a + ". Also, " + b);
+    }
+
+    /** The ports of the agent that the kubelet calls. */
+    private static List<Integer> portsOfKubelet(Map<String, Object> sidecar,
+            List<Map<String, Object>> applications) {
+        int probes = AgentContainer.ports(sidecar).probes();
+        return applications.stream().anyMatch(FinishHook::isIn)
+                ? List.of(probes, FinishHook.PORT)
+                : List.of(probes);
     }
 
     /** Tells an agent that calls its application where and how a kubelet does so. */

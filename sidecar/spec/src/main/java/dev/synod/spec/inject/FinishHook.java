@@ -39,6 +39,12 @@ public final class FinishHook {
         return true;
     }
 
+    /** Whether a container has the hook. */
+    static boolean isIn(Object container) {
+        return Fields.text(Fields.object(container, "lifecycle", "preStop", "httpGet"), "path")
+                .startsWith(PATH);
+    }
+
     /** The seconds for which the hook of a container sleeps; 0 if that is unknown. */
     static int sleepOf(Object container) {
         Map<String, Object> hook = Fields.object(container, "lifecycle", "preStop");
