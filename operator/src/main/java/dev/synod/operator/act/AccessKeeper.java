@@ -35,35 +35,31 @@ final class AccessKeeper {
         this.random = random;
     }
 
-    /**
-     * Writes what differs. Call this before you write a template of pods that need it.
-     *
-     * @return whether the rules keep a port open, because release 0.10.0 left it open
-     */
-    boolean keep(DesiredObjects desired, ObservedObjects objects) {
+    /** Writes what differs. Call this before you write a template of pods that need it. */
+    void keep(DesiredObjects desired, ObservedObjects objects) {
         if (!AccessObjects.policy(desired.spec()).exists()) {
-            return false;
+            return;
         }
-        boolean keepsPortOpen = keepRules(desired);
+        if (!desired.keepsPortOpen()) {
+            keepRules(desired);
+        }
         if (!AccessObjects.containers(desired.spec()).isEmpty()) {
             keepTokens(desired, objects);
         }
-        return keepsPortOpen;
     }
 
-    private boolean keepRules(DesiredObjects desired) {
+    private void keepRules(DesiredObjects desired) {
         ConfigMap stored = client.configMaps().inNamespace(desired.names().namespace())
                 .withName(desired.names().access()).get();
         ConfigMap wanted = AccessObjects.file(desired, stored);
         if (stored == null) {
             client.resource(wanted).create();
-            return false;
+            return;
         }
         Ownership.check(desired, stored);
         if (!wanted.getData().equals(stored.getData())) {
             client.resource(new ConfigMapBuilder(stored).withData(wanted.getData()).build()).update();
         }
-        return AccessObjects.keepsPortOpen(desired.spec(), wanted);
     }
 
     private void keepTokens(DesiredObjects desired, ObservedObjects objects) {

@@ -71,11 +71,6 @@ public final class AgentSecrets {
         /** The bindings for a cluster that existed at this time; empty if they are not known now. */
         Optional<List<Key>> of(Names cluster, Instant createdUntil);
 
-        /** By team, the Synod namespaces that its bindings ask for; empty if they are not known now. */
-        default Optional<Map<String, Set<String>>> synodNamespaces(Names cluster) {
-            return Optional.of(Map.of());
-        }
-
         /** Notifies the bindings in a namespace that the result of {@link #find} has changed. */
         void follow(Names cluster, String namespace);
     }
@@ -124,10 +119,6 @@ public final class AgentSecrets {
     /** Sets the bindings. Call it before the first pass. */
     public void copyTo(Copies bindings) {
         copies = bindings;
-    }
-
-    Copies copies() {
-        return copies;
     }
 
     /**

@@ -83,12 +83,8 @@ public final class ObjectKeeper {
         return AgentNamespace.of(wanted);
     }
 
-    /**
-     * Writes the objects that differ from the desired ones.
-     *
-     * @return whether the access rules keep a port open, because release 0.10.0 left it open
-     */
-    public boolean keep(DesiredObjects desired, ObservedObjects objects) {
+    /** Writes the objects that differ from the desired ones. */
+    public void keep(DesiredObjects desired, ObservedObjects objects) {
         String namespace = desired.names().namespace();
         new Orphans(client).adoptAll(desired, objects.bootstrap());
         HasMetadata peers = desired.peers();
@@ -98,7 +94,7 @@ public final class ObjectKeeper {
         keep(desired, client.network().v1().networkPolicies().inNamespace(namespace)
                 .withName(policy.getMetadata().getName()), policy);
         budget(desired, objects);
-        boolean keepsPortOpen = access.keep(desired, objects);
+        access.keep(desired, objects);
         claims.add(desired, objects);
         patches.endFailedAttempts(objects.recoveryPods());
         for (PodSet set : PodSet.values()) {
@@ -119,7 +115,6 @@ public final class ObjectKeeper {
                         .ifPresent(patch -> patches.metadata(pod, patch));
             }
         }
-        return keepsPortOpen;
     }
 
     private <T extends HasMetadata> void keep(DesiredObjects desired, Resource<T> place, HasMetadata wanted) {

@@ -105,7 +105,7 @@ final class Orphans {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;
             }
-            // OpenShift requires the permission to delete the object, which roles of earlier releases lack.
+            // OpenShift requires the permission to delete the object, which a custom role may lack.
             LOG.debug("{} {} is used without an owner", orphan.getKind(), meta.getName(), e);
             return false;
         } finally {

@@ -25,8 +25,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -155,11 +153,6 @@ public final class SecretKeeper {
      */
     public TeamKeeper teams(CoordinationCluster cluster, DesiredObjects desired, boolean isCreated) {
         return new TeamKeeper(client, cluster, desired, isCreated, chosen, clock.instant());
-    }
-
-    /** By team, the Synod namespaces that its bindings ask for; empty if they are not known now. */
-    public Optional<Map<String, Set<String>>> boundNamespaces(Names names) {
-        return agents.copies().synodNamespaces(names);
     }
 
     /**

@@ -1,7 +1,9 @@
 package dev.synod.operator.act;
 
+import dev.synod.crd.Agents;
 import dev.synod.crd.Agents.Allowed;
 import dev.synod.crd.CoordinationCluster;
+import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Team;
 import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
@@ -10,6 +12,7 @@ import dev.synod.operator.model.TeamChoice;
 import dev.synod.operator.model.TeamChoice.Origin;
 import dev.synod.operator.model.TeamRecord;
 import dev.synod.operator.model.Teams;
+import dev.synod.operator.model.UpgradeHold;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -35,7 +38,7 @@ public final class TeamKeeper {
     private final DesiredObjects desired;
     private final Names names;
     private final boolean isCreated;
-    private final @Nullable List<Team> reported;
+    private final List<Team> reported;
     private final @Nullable Long generation;
     private final Map<Names, Chosen> recent;
     private final Instant now;
@@ -44,8 +47,7 @@ public final class TeamKeeper {
     record Chosen(Input input, Teams teams, Instant until) {}
 
     /** The generation also shows a change that another operator has applied, and a user has taken back. */
-    record Input(String owner, @Nullable Long generation, TeamChoice.@Nullable Situation situation,
-            Origin origin) {}
+    record Input(String owner, @Nullable Long generation, @Nullable String ofAgents, Origin origin) {}
 
     TeamKeeper(KubernetesClient client, CoordinationCluster cluster, DesiredObjects desired,
             boolean isCreated, Map<Names, Chosen> recent, Instant now) {
@@ -53,7 +55,9 @@ public final class TeamKeeper {
         this.desired = desired;
         this.names = desired.names();
         this.isCreated = isCreated;
-        this.reported = cluster.getStatus() == null ? null : cluster.getStatus().teams();
+        this.reported =
+                Optional.ofNullable(cluster.getStatus()).map(CoordinationClusterStatus::teams)
+                        .orElse(List.of());
         this.generation = cluster.getMetadata().getGeneration();
         this.recent = recent;
         this.now = now;
@@ -62,38 +66,38 @@ public final class TeamKeeper {
     /**
      * Decides, and writes the record.
      *
-     * @param situation null if teams may only be removed
+     * @param ofAgents the Synod namespace for agents; null if teams may only be removed
      * @throws Obstacle if the name of the record belongs to something else
      */
-    public Teams keep(TeamChoice.@Nullable Situation situation, Origin origin) {
+    public Teams keep(@Nullable String ofAgents, Origin origin) {
         if (desired.spec().agents().allow().isEmpty()) {
             return Teams.of(List.of());
         }
-        Input input = new Input(desired.owner().getUid(), generation, situation, origin);
+        Input input = new Input(desired.owner().getUid(), generation, ofAgents, origin);
         Chosen chosen = recent.remove(names);
         if (chosen == null || !chosen.input().equals(input) || !now.isBefore(chosen.until())) {
-            chosen = new Chosen(input, choose(situation, origin), now.plus(SecretKeeper.LOOK_AGAIN));
+            chosen = new Chosen(input, choose(ofAgents, origin), now.plus(SecretKeeper.LOOK_AGAIN));
         }
         recent.put(names, chosen);
         return chosen.teams();
     }
 
-    private Teams choose(TeamChoice.@Nullable Situation situation, Origin origin) {
+    private Teams choose(@Nullable String ofAgents, Origin origin) {
         ConfigMap stored = record();
         Map<String, Allowed> listed =
                 ofMembers().map(CertificateSecrets::allowedAgents).orElseGet(() -> listedBeforeLoss(stored));
         Map<String, Optional<String>> known = known(stored, listed);
         Set<String> forgotten = origin == Origin.EMPTY ? Set.of() : forgotten(stored, known);
-        Teams teams = situation == null
-                ? remaining(listed)
-                : TeamChoice.of(desired.spec(), situation, listed, known, forgotten, origin);
+        Teams teams = ofAgents == null || UpgradeHold.keepsTeams(desired.spec(), listed.values())
+                ? remaining(listed, known.values().stream().flatMap(Optional::stream))
+                : TeamChoice.of(desired.spec(), ofAgents, known, forgotten, origin);
         ConfigMap wanted = TeamRecord.configMap(names, stored, teams, known, forgotten);
         if (stored == null) {
             client.resource(wanted).create();
         } else if (!wanted.getData().equals(stored.getData())) {
             client.resource(wanted).update(); // with the version that was read, so only one operator chooses
         }
-        return teams.reserving(known.values().stream().flatMap(Optional::stream));
+        return teams;
     }
 
     /** If nothing is known about any team, each one in the spec may have used the earlier cluster. */
@@ -112,18 +116,19 @@ public final class TeamKeeper {
                 stored.map(CertificateSecrets::allowedAgents).orElseGet(() -> listedBeforeLoss(record()));
         Stream<String> owned = stored.map(CertificateSecrets::synodNamespaces)
                 .orElseGet(() -> known(record(), listed).values().stream().flatMap(Optional::stream));
-        return remaining(listed).reserving(owned);
+        return remaining(listed, owned);
     }
 
-    private Teams remaining(Map<String, Allowed> listed) {
-        return Teams.of(desired.spec().agents().allow().stream().map(entry -> listed.get(entry.namespace()))
-                .filter(Objects::nonNull).toList());
+    private Teams remaining(Map<String, Allowed> listed, Stream<String> owned) {
+        List<Allowed> teams = desired.spec().agents().allow().stream()
+                .map(entry -> listed.get(entry.namespace())).filter(Objects::nonNull).toList();
+        return new Teams(new Agents(teams), List.of(), Map.of(), UpgradeHold.reserved(teams, owned));
     }
 
     private Map<String, Optional<String>> known(@Nullable ConfigMap stored, Map<String, Allowed> listed) {
         Map<String, Optional<String>> known = TeamRecord.read(stored);
         listed.forEach((team, line) -> known.putIfAbsent(team, Optional.ofNullable(line.synodNamespace())));
-        for (Team team : reported == null ? List.<Team>of() : reported) {
+        for (Team team : reported) {
             known.putIfAbsent(team.namespace(), Optional.ofNullable(team.synodNamespace()));
         }
         return known;
@@ -136,17 +141,18 @@ public final class TeamKeeper {
     }
 
     /**
-     * Only namespaces that were in the lost list have got a certificate. If neither a record nor the status
-     * has any team, the list was that of release 0.10.0.
+     * Only namespaces that were in the lost list have got a certificate. A team without a Synod namespace
+     * may have been removed before an upgrade, and members do not start with it, so the status must show it.
      */
     private Map<String, Allowed> listedBeforeLoss(@Nullable ConfigMap stored) {
         Map<String, Optional<String>> known = known(stored, Map.of());
         Map<String, Allowed> listed = new TreeMap<>();
         for (Allowed entry : isCreated ? desired.spec().agents().allow() : List.<Allowed>of()) {
             String team = entry.namespace();
-            if ((known.isEmpty() || known.containsKey(team)) && secret(names.clientIn(team)) != null) {
-                listed.put(team, new Allowed(team, entry.agent(),
-                        known.getOrDefault(team, Optional.empty()).orElse(null)));
+            String own = known.getOrDefault(team, Optional.empty()).orElse(null);
+            if ((own != null || reported.contains(new Team(team, null)))
+                    && secret(names.clientIn(team)) != null) {
+                listed.put(team, new Allowed(team, entry.agent(), own));
             }
         }
         return listed;

@@ -129,14 +129,14 @@ public final class AgentLookup {
             checkSame(binding.getSpec().cluster(), local.names());
         }
         Agent agent = of(binding);
-        return agent.withVersion(image == null ? "" : image.version(agent.image()));
+        return agent.checked(image == null ? "" : image.version(agent.image()));
     }
 
     private static Agent of(ClusterOffer cluster, @Nullable AgentImage image) throws InjectionException {
         Agent agent = of(cluster);
         return image == null
                 ? agent
-                : agent.withImage(image.image()).withVersion(image.version(image.image()));
+                : agent.withImage(image.image()).checked(image.version(image.image()));
     }
 
     /** Otherwise a new binding would move new pods to another cluster, and two pods could hold one lock. */

@@ -7,7 +7,6 @@ import dev.synod.admin.v1.GetStatusRequest;
 import dev.synod.operator.members.MemberAdmin.Target;
 import dev.synod.operator.plan.Slot;
 import io.grpc.Deadline;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -85,10 +84,7 @@ final class MemberMetrics {
                 reads.release();
             }
         } catch (StatusRuntimeException e) {
-            // A member of release 0.10.0 lacks the call, and Prometheus gets these series from its own port.
-            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-                text.addMissing(target.names(), slot, e.getStatus().getCode().name());
-            }
+            text.addMissing(target.names(), slot, e.getStatus().getCode().name());
         } catch (MemberException e) {
             text.addMissing(target.names(), slot, "the operator cannot use its certificates");
         }

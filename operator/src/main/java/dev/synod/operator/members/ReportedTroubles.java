@@ -6,7 +6,6 @@ import dev.synod.admin.v1.ListTroublesRequest;
 import dev.synod.admin.v1.ListTroublesResponse;
 import dev.synod.admin.v1.Trouble;
 import dev.synod.operator.plan.Slot;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -16,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The troubles of all teams, as the members of one cluster report them.
  *
  * @param troubles several members may report the same one
- * @param isSurveyed whether a leader has added what it finds in the state; one of release 0.10.0 does not
+ * @param isSurveyed whether a leader has added what it finds in the state
  * @param isComplete whether all members have responded
  */
 public record ReportedTroubles(List<Trouble> troubles, boolean isSurveyed, boolean isComplete) {
@@ -44,7 +43,7 @@ public record ReportedTroubles(List<Trouble> troubles, boolean isSurveyed, boole
                 troubles.addAll(response.getTroublesList());
                 isSurveyed |= response.getSurveyed();
             } catch (ExecutionException e) {
-                isComplete &= Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED;
+                isComplete = false;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return new ReportedTroubles(List.of(), false, false);

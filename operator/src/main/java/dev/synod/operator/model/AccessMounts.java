@@ -1,7 +1,6 @@
 package dev.synod.operator.model;
 
 import io.fabric8.kubernetes.api.model.KeyToPath;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -29,10 +28,7 @@ final class AccessMounts {
         this.used = AccessObjects.policy(desired.spec()).exists();
     }
 
-    /**
-     * Additional arguments of the sidecar. A sidecar of an older release does not know them and ends, instead
-     * of allowing everything.
-     */
+    /** Additional arguments of the sidecar. */
     List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         if (used) {
@@ -54,11 +50,6 @@ final class AccessMounts {
             mounts.add(SidecarContainer.mount(TOKENS_VOLUME, TOKENS_FOLDER, true));
         }
         return mounts;
-    }
-
-    /** Whether the member in a pod reads the rules. */
-    static boolean hasRules(PodSpec pod) {
-        return pod.getVolumes().stream().anyMatch(volume -> volume.getName().equals(RULES_VOLUME));
     }
 
     /** The volume with the token of a container. */

@@ -21,7 +21,7 @@ public final class AccessObjects {
     static final String RULES = "rules";
 
     private static final String AGENTS = "agents";
-    /** A field that release 0.10.0 did not write. Its rules can look like current ones, but allow more. */
+    /** Without this field, an operator of release 0.11.0 would open a port that has no rules. */
     private static final String FORMAT = "format";
     /** More than rules can name. */
     private static final int AGENTS_MAX = 2_000;
@@ -46,11 +46,6 @@ public final class AccessObjects {
                 (port.mode() == null ? access.mode() : port.mode()) == Access.Mode.Audit);
     }
 
-    /** Whether a member in one of these pods would ignore the rules of the spec until it is restarted. */
-    public static boolean isIgnored(CoordinationClusterSpec spec, Stream<PodSpec> pods) {
-        return policy(spec).exists() && !pods.allMatch(AccessMounts::hasRules);
-    }
-
     /** The containers of the template that have all rights despite the rules, because of a mount. */
     public static List<String> administrators(CoordinationClusterSpec spec) {
         if (spec.template() == null || !policy(spec).exists()) {
@@ -65,16 +60,11 @@ public final class AccessObjects {
 
     /**
      * Whether a rule allows every client everything. Members treat it like a cluster without rules, so it
-     * gives no team the names of a separate one, and a separate team nothing.
+     * gives a team nothing.
      */
     public static boolean opensAll(Access.Rule rule) {
         return rule.clients().contains("*") && rule.namespace().equals("*") && (rule.verbs().contains("*")
                 || AccessRule.VERBS.stream().filter(it -> !it.equals("*")).allMatch(rule.verbs()::contains));
-    }
-
-    /** Whether a version is known to be before 0.11.0, whose members refuse separate teams. */
-    public static boolean lacksSeparateTeams(String version) {
-        return version.matches("0\\.([0-9]|10)\\..*");
     }
 
     /** Names of the template's containers, including init containers; none without a template. */
@@ -106,37 +96,10 @@ public final class AccessObjects {
     public static ConfigMap file(DesiredObjects desired, @Nullable ConfigMap stored) {
         List<String> agents = Stream.concat(agents(desired.spec()).stream(), agentsSince(stored).stream())
                 .distinct().limit(AGENTS_MAX).toList();
-        String rules = stored != null && keepsPortOpen(desired.spec(), stored)
-                ? withOpenPort(desired.spec())
-                : policy(desired.spec()).file();
+        String rules = policy(desired.spec()).file();
         return new ConfigMapBuilder().withMetadata(desired.meta(desired.names().access()))
                 .withData(Map.of(RULES, rules, AGENTS, String.join("\n", agents), FORMAT, "2"))
                 .build();
-    }
-
-    /**
-     * Whether release 0.10.0 left a port open, and {@code spec.access} has not changed since. It closed only
-     * the port that had rules. Closing the other one with an upgrade would stop all work there.
-     */
-    public static boolean keepsPortOpen(CoordinationClusterSpec spec, ConfigMap stored) {
-        AccessPolicy policy = policy(spec);
-        boolean hasOpenPort = policy.rules().isEmpty()
-                || (policy.zookeeper() == null && spec.sidecar().ports().zookeeper() != null);
-        Map<String, String> data = stored.getData() == null ? Map.of() : stored.getData();
-        String unchanged = data.containsKey(FORMAT) ? withOpenPort(spec) : ofLastRelease(policy);
-        return hasOpenPort && unchanged.equals(data.get(RULES));
-    }
-
-    private static String ofLastRelease(AccessPolicy policy) {
-        return policy.rules().isEmpty()
-                ? policy.file().replace("application * *\n", "* * *\n").replace("mode names audit\n", "")
-                : policy.file();
-    }
-
-    /** Members of both releases accept these lines. */
-    private static String withOpenPort(CoordinationClusterSpec spec) {
-        AccessPolicy policy = policy(spec);
-        return ofLastRelease(policy) + (policy.zookeeper() == null ? "* * path:/\nanonymous * path:/\n" : "");
     }
 
     /**

@@ -155,7 +155,7 @@ public final class CertificateSecrets {
                 Map.of(WRITTEN, now.truncatedTo(ChronoUnit.SECONDS).toString()));
     }
 
-    /** The Secret of the members with a line for each team. A separate team has three columns. */
+    /** The Secret of the members with a line for each team. */
     public static Secret withAllowedAgents(Secret ofMembers, Teams teams) {
         SecretBuilder secret = new SecretBuilder(ofMembers).removeFromData(ALLOWED_AGENTS);
         Stream<String> accepted = teams.accepted().allow().stream().map(team -> team.namespace() + " "

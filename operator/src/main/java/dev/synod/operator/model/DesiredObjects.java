@@ -36,10 +36,11 @@ import java.util.TreeMap;
  *     before the cluster is created, and then the spec counts
  * @param settings the settings of the operator
  * @param teams the namespaces that get certificates and that the members accept
+ * @param keepsPortOpen whether the stored rules stay, because of an {@link UpgradeHold}
  */
 public record DesiredObjects(
         Names names, OwnerReference owner, CoordinationClusterSpec spec, String image, String restart,
-        OptionalLong noted, OperatorSettings settings, Teams teams) {
+        OptionalLong noted, OperatorSettings settings, Teams teams, boolean keepsPortOpen) {
     /** The label with the name of the cluster that Argo CD may also use for the name of an application. */
     static final String INSTANCE = "app.kubernetes.io/instance";
 
@@ -62,22 +63,28 @@ public record DesiredObjects(
                 : annotations.getOrDefault(Annotations.RESTART, "");
         return new DesiredObjects(Names.of(cluster), owner, cluster.getSpec(),
                 asked == null ? pinnedImage.orElse(settings.sidecarImage()) : asked, restart,
-                OptionalLong.empty(), settings, Teams.of(cluster.getSpec().agents().allow()));
+                OptionalLong.empty(), settings, Teams.of(cluster.getSpec().agents().allow()), false);
     }
 
     /** Returns the same with memory for a state of this size, whatever the spec contains. */
     public DesiredObjects provisionedFor(OptionalLong stateBytes) {
-        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, teams);
+        return new DesiredObjects(names, owner, spec, image, restart, stateBytes, settings, teams,
+                keepsPortOpen);
     }
 
     /** Returns the same with another image of the sidecar than in the spec. */
     public DesiredObjects keeping(String other) {
-        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, teams);
+        return new DesiredObjects(names, owner, spec, other, restart, noted, settings, teams, keepsPortOpen);
     }
 
     /** Returns the same with other namespaces than in {@code spec.agents.allow}. */
     public DesiredObjects allowing(Teams other) {
-        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other);
+        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, other, keepsPortOpen);
+    }
+
+    /** Returns the same with the stored rules, or with those of the spec. */
+    public DesiredObjects keepingPortOpen(boolean isOpen) {
+        return new DesiredObjects(names, owner, spec, image, restart, noted, settings, teams, isOpen);
     }
 
     /** The teams that the members accept. */
@@ -88,7 +95,7 @@ public record DesiredObjects(
     /** Returns the same without the priority class of the operator. */
     public DesiredObjects withoutDefaultPriority() {
         return new DesiredObjects(names, owner, spec, image, restart, noted, settings.withPriorityClass(""),
-                teams);
+                teams, keepsPortOpen);
     }
 
     /** Whether members get that class. An application in their pods must not outrank others by it. */

@@ -20,18 +20,12 @@ final class KeyMount {
         this.secret = desired.spec().storage().encryptionKeySecret();
     }
 
-    /**
-     * Additional arguments of the sidecar. A sidecar of an older release does not know them and ends, instead
-     * of writing without encryption.
-     */
+    /** Additional arguments of the sidecar. */
     List<String> arguments() {
         return secret == null ? List.of() : List.of("--volume-key=" + FILE);
     }
 
-    /**
-     * Additional arguments of synod-backup if the backups have no key of their own. Before release 0.11.0, it
-     * does not use the variable for backups.
-     */
+    /** Additional arguments of synod-backup if the backups have no key of their own. */
     List<String> backupArguments() {
         return secret == null ? List.of() : List.of("--key=" + FILE);
     }

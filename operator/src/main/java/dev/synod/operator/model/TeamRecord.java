@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The ConfigMap that remembers the Synod namespace of each team, also of a removed one. It has a line
- * {@code NAMESPACE SYNOD-NAMESPACE} for a separate team, and {@code NAMESPACE} for any other. A second
+ * {@code NAMESPACE SYNOD-NAMESPACE} for each, or {@code NAMESPACE} if release 0.11.0 gave it none. A second
  * field lists the teams that came with restored data, and whose Synod namespace is not known yet.
  *
  * <p>A team that gets another Synod namespace leaves its values in the previous one. That one gets a line

@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
@@ -109,14 +108,6 @@ public record ObservedObjects(
     public Stream<HasMetadata> owned() {
         return Stream.of(bootstrap, voters, observers, recoveryJob).filter(Objects::nonNull)
                 .map(HasMetadata.class::cast);
-    }
-
-    /** The pods of the members, and the templates from which Kubernetes may create more at any time. */
-    public Stream<PodSpec> memberPods(Names names) {
-        return Stream.concat(
-                pods.stream().filter(pod -> names.isPod(pod.getMetadata().getName())).map(Pod::getSpec),
-                Stream.of(voters, observers).filter(Objects::nonNull)
-                        .map(set -> set.getSpec().getTemplate().getSpec()));
     }
 
     /** The image of the sidecar in a pod; empty if the pod does not exist. */

@@ -46,10 +46,8 @@ final class AgentCapacity implements Rule {
                         .formatted(PERCENT_FULL, places));
     }
 
-    /** Members of 0.10.0 report no agents. */
     private static List<Agents> reports(Observed observed) {
-        return observed.members().values().stream().map(ObservedMember::agents)
-                .filter(agents -> agents.max() > 0).toList();
+        return observed.members().values().stream().map(ObservedMember::agents).toList();
     }
 
     private static long places(Desired desired, int ofMember) {

@@ -69,6 +69,8 @@ public enum Reason {
     RecordingLevel,
     /** The desired image cannot read the members' volumes. */
     ImageTooOld,
+    /** The members get the desired image only after another change of the spec. */
+    UpgradeHeld,
     /** The application's images change. */
     ChangingAppImages,
     /** A member's volume is full. */

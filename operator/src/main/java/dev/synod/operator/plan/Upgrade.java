@@ -31,17 +31,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param noted the recorded levels
  * @param newImage the image that is being rolled out, if not all members run it yet
- * @param refusedImage the desired image, if the members could not read their volumes with it
+ * @param refusedImage the desired image, if the members do not get it
  * @param levelMax the highest level that the spec allows; empty if the level is raised automatically
  * @param after how long the cluster must be Ready before that
  * @param readySince since when it has been Ready; empty if it is not
+ * @param hold what a user must set before they get that image; empty if it is refused as too old
  */
 public record Upgrade(
         NotedLevels noted, Optional<String> newImage, Optional<String> refusedImage, OptionalInt levelMax,
-        Duration after,
-        Optional<Instant> readySince) {
+        Duration after, Optional<Instant> readySince, String hold) {
     /** The level that is recorded for an image before the {@link OldestRelease}, so that it stays refused. */
     private static final int OF_REFUSED_RELEASE = Levels.FIRST.supported();
+
+    /** Without a hold. */
+    public Upgrade(NotedLevels noted, Optional<String> newImage, Optional<String> refusedImage,
+            OptionalInt levelMax, Duration after, Optional<Instant> readySince) {
+        this(noted, newImage, refusedImage, levelMax, after, readySince, "");
+    }
+
+    /** Returns the same with a hold, or with none for an empty text. */
+    public Upgrade heldBy(String reason) {
+        return new Upgrade(noted, newImage, refusedImage, levelMax, after, readySince, reason);
+    }
 
     /** The step that must precede every change of a pod; null if there is none. */
     @Nullable
@@ -99,6 +110,10 @@ public record Upgrade(
     /** The step when nothing else is left to do; null if there is none. */
     @Nullable
     Decision last(Observed observed, Levels levels) {
+        if (!hold.isEmpty()) {
+            return new Decision.Blocked(Reason.UpgradeHeld,
+                    "the members keep %s, because %s".formatted(observed.image(), hold));
+        }
         if (refusedImage.isPresent()) {
             String image = refusedImage.get();
             return new Decision.Blocked(Reason.ImageTooOld,

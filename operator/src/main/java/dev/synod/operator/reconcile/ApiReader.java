@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -84,6 +85,18 @@ final class ApiReader {
     @Nullable
     StatefulSet set(Names names, PodSet set) {
         return client.apps().statefulSets().inNamespace(names.namespace()).withName(names.set(set)).get();
+    }
+
+    /** The ConfigMap with the access rules; null if there is none. */
+    @Nullable
+    ConfigMap rules(Names names) {
+        return client.configMaps().inNamespace(names.namespace()).withName(names.access()).get();
+    }
+
+    /** The Secret of the members, with their list of teams; null if there is none. */
+    @Nullable
+    Secret secretOfMembers(Names names) {
+        return client.secrets().inNamespace(names.namespace()).withName(names.memberTls()).get();
     }
 
     /** The pods of the members, and others with the cluster's label that can be read. */

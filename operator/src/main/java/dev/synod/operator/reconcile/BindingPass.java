@@ -16,7 +16,6 @@ import dev.synod.operator.api.BoundedJson;
 import dev.synod.operator.api.Key;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.api.UnreadableObjects;
-import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.queue.Task.Outcome;
 import dev.synod.operator.sources.AgentImage;
 import dev.synod.operator.sources.ClusterOffer;
@@ -134,15 +133,6 @@ final class BindingPass {
         }
         String own = line.synodNamespace();
         AgentImage image = tools.sources().image(cluster);
-        // For a moment after an upgrade, new pods would still get an agent of the previous release.
-        String older = cluster.withoutSeparateTeams().orElse(served() == null ? image.release() : "");
-        if (own != null && AccessObjects.lacksSeparateTeams(older)) {
-            tools.secrets().skip(cluster.names(), Key.of(binding));
-            return waiting(allowed, "ClusterTooOld", """
-                    members of the cluster %s have the version %s, but a team with its own Synod namespace \
-                    needs 0.11.0 or later: ask the owners of the cluster to upgrade it"""
-                    .formatted(named, older));
-        }
         Agent agent = agent(cluster, entry, image, own == null ? shared : own);
         return copy(allowed, agent, new BindingSettings(tools.keeper(), binding, cluster, entry, own), issued,
                 found);
@@ -202,7 +192,8 @@ final class BindingPass {
         return condition(CoordinationBindingStatus.NAMES_SHARED, Truth.True, TeamReport.REASON, """
                 the Synod namespace %s is not reserved for this team, so its locks, jobs and values can be \
                 those of other teams: ask the owners of the cluster %s to set synodNamespace for this team, \
-                as docs/operate/many-teams.md describes""".formatted(agent.synodNamespace(), named));
+                to %1$s to keep its values, as docs/operate/upgrade.md describes"""
+                .formatted(agent.synodNamespace(), named));
     }
 
     /**

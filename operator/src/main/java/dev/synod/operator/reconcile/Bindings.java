@@ -22,8 +22,6 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -142,18 +140,6 @@ public final class Bindings implements AgentSecrets.Copies {
                 ? Optional.of(bindingsOf(cluster).filter(it -> !it.getValue().created().isAfter(createdUntil))
                         .map(Map.Entry::getKey).toList())
                 : Optional.empty();
-    }
-
-    @Override
-    public Optional<Map<String, Set<String>>> synodNamespaces(Names cluster) {
-        if (!sources.bindings().problem().isEmpty()) {
-            return Optional.empty();
-        }
-        Map<String, Set<String>> byTeam = new HashMap<>();
-        bindingsOf(cluster).forEach(binding -> Optional.ofNullable(binding.getValue().synodNamespace())
-                .ifPresent(asked -> byTeam.computeIfAbsent(binding.getKey().namespace(), _ -> new HashSet<>())
-                        .add(asked)));
-        return Optional.of(byTeam);
     }
 
     /**

@@ -276,7 +276,7 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new TreeMap<>(), null, before(cluster).map(CoordinationClusterStatus::backup)
                         .map(it -> ObservedBackups.unknown(DesiredReader.backupRequest(cluster), ""))
                         .orElse(null),
-                null, null));
+                null));
         return status.equals(cluster.getStatus())
                 ? ErrorStatusUpdateControl.noStatusUpdate()
                 : ErrorStatusUpdateControl.patchStatus(withStatus(cluster, status));
@@ -308,7 +308,6 @@ public final class CoordinationClusterReconciler implements Reconciler<Coordinat
                 new StatusBuilder(result.desiredObjects(), cluster.getMetadata().getGeneration(),
                         before(cluster), DesiredReader.paused(cluster), now)
                         .with(result.backups()).accepting(result.teams()).waited(waited)
-                        .keepingOpen(result.keepsPortOpen())
                         .located(objects == null ? Map.of() : nodes.locations(objects.pods(), now))
                         .build(result.observed(), pods, result.outcome(), result.agentNamespace()),
                 now);

@@ -1,16 +1,13 @@
 package dev.synod.operator.reconcile;
 
 import dev.synod.crd.CoordinationCluster;
-import dev.synod.crd.CoordinationClusterStatus.Member;
 import dev.synod.crd.Tls;
 import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.act.TeamKeeper;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
-import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.BootstrapRecord;
 import dev.synod.operator.model.DesiredObjects;
-import dev.synod.operator.model.TeamChoice;
 import dev.synod.operator.model.TeamChoice.Origin;
 import dev.synod.operator.model.Teams;
 import dev.synod.operator.observe.DesiredReader;
@@ -35,7 +32,6 @@ final class DependentResources {
     private final Reading read;
     private final DesiredObjects desired;
     private final List<RuntimeException> failures = new ArrayList<>();
-    private @Nullable Boolean keepsPortOpen;
 
     /**
      * The result.
@@ -44,13 +40,11 @@ final class DependentResources {
      * @param authorities the signers of members' own certificates; null if this pass issues none
      * @param agentNamespace the Synod namespace for agents; null if it was not written
      * @param teams those in the Secret of the members; null if it was not written
-     * @param keepsPortOpen whether a port stays open as in release 0.10.0; null if no rules were written
      * @param failures of all writes, in order
      */
     record Kept(
             SecretKeeper.@Nullable Keys keys, @Nullable Authorities authorities,
-            @Nullable String agentNamespace, @Nullable Teams teams, @Nullable Boolean keepsPortOpen,
-            List<RuntimeException> failures) {
+            @Nullable String agentNamespace, @Nullable Teams teams, List<RuntimeException> failures) {
         /** The first failure that is not a conflict; null if there is none. */
         @Nullable
         RuntimeException failure() {
@@ -87,7 +81,7 @@ final class DependentResources {
             }
         }
         if (objects == null || !read.usable()) {
-            return new Kept(null, null, null, null, null, List.copyOf(failures));
+            return new Kept(null, null, null, null, List.copyOf(failures));
         }
         String agentNamespace = read.mayChange() ? attempt(() -> keepObjects(objects)) : null;
         boolean renews = read.mayChange() || mustLast(objects);
@@ -96,13 +90,13 @@ final class DependentResources {
         SecretKeeper.Keys keys =
                 renewed == null ? attempt(() -> tools.secrets().read(desired.names())) : renewed;
         return new Kept(keys, renews ? tools.secrets().authorities(desired.names()) : null, agentNamespace,
-                renewed == null ? null : teams, keepsPortOpen, List.copyOf(failures));
+                renewed == null ? null : teams, List.copyOf(failures));
     }
 
     /** Returns the Synod namespace for agents. */
     private String keepObjects(ObservedObjects objects) {
         tools.secrets().checkVolumeKey(desired);
-        keepsPortOpen = tools.objects().keep(desired, objects);
+        tools.objects().keep(desired, objects);
         return tools.objects().keepAgentNamespace(desired, objects,
                 cluster.getStatus() == null ? null : cluster.getStatus().agentNamespace());
     }
@@ -110,13 +104,12 @@ final class DependentResources {
     /**
      * Returns null if the teams are not known.
      *
-     * @param shared the Synod namespace for agents; null if the spec is not applied, so no team is added
+     * @param agentNamespace null if the spec is not applied, so that no team is added
      */
-    private @Nullable Teams keepTeams(ObservedObjects objects, @Nullable String shared) {
+    private @Nullable Teams keepTeams(ObservedObjects objects, @Nullable String agentNamespace) {
         boolean isCreated = objects.bootstrap() != null || objects.voters() != null;
         TeamKeeper keeper = tools.secrets().teams(cluster, desired, isCreated);
-        Teams kept = attempt(
-                () -> keeper.keep(shared == null ? null : situation(objects, shared), origin(objects)));
+        Teams kept = attempt(() -> keeper.keep(agentNamespace, origin(objects)));
         return kept == null ? attempt(keeper::withoutNew) : kept;
     }
 
@@ -135,14 +128,6 @@ final class DependentResources {
         return latch.initialised() && !latch.startedEmpty() && (wasRestored || latch.initial().isEmpty())
                 ? Origin.EARLIER
                 : Origin.EMPTY;
-    }
-
-    private TeamChoice.Situation situation(ObservedObjects objects, String shared) {
-        List<Member> members = cluster.getStatus() == null ? List.of() : cluster.getStatus().members();
-        boolean allSeparate = !members.isEmpty() && members.stream()
-                .allMatch(it -> it.version() != null && !AccessObjects.lacksSeparateTeams(it.version()));
-        return new TeamChoice.Situation(shared, tools.secrets().boundNamespaces(desired.names()).orElse(null),
-                allSeparate, !AccessObjects.isIgnored(desired.spec(), objects.memberPods(desired.names())));
     }
 
     private SecretKeeper.Keys keepSecrets(Teams teams) {

@@ -103,12 +103,11 @@ final class Pass {
      * @param agentNamespace the Synod namespace for agents; null if this pass did not get that far
      * @param backups null if the cluster has no objects for backups, and needs none
      * @param teams those that the members accept; null if this pass did not get that far
-     * @param keepsPortOpen whether a port stays open as in release 0.10.0; null if that is not known
      */
     record Result(
             DesiredObjects desiredObjects, @Nullable ObservedObjects objects, Optional<Observed> observed,
             PassResult outcome, SortedMap<Slot, String> silent, @Nullable String agentNamespace,
-            @Nullable ObservedBackups backups, @Nullable Teams teams, @Nullable Boolean keepsPortOpen) {}
+            @Nullable ObservedBackups backups, @Nullable Teams teams) {}
 
     /**
      * The state of the objects and the members.
@@ -143,7 +142,7 @@ final class Pass {
         issueCertificates(kept, seen); // last, so that a member that does not respond does not delay the step
         return new Result(read.desiredObjects(), read.usable() ? read.objects() : null, seen.observed(),
                 withProblems(outcome), seen.silent(), kept.agentNamespace(),
-                keepBackups(read, seen, decided), kept.teams(), kept.keepsPortOpen());
+                keepBackups(read, seen, decided), kept.teams());
     }
 
     /** A failure is only reported, because a cluster must keep working without backups. */

@@ -1,5 +1,6 @@
 package dev.synod.operator.reconcile;
 
+import dev.synod.crd.Agents.Allowed;
 import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.operator.act.Obstacle;
@@ -8,9 +9,11 @@ import dev.synod.operator.act.SecretKeeper;
 import dev.synod.operator.api.TolerantReading;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BootstrapRecord;
+import dev.synod.operator.model.CertificateSecrets;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.model.OperatorSettings;
+import dev.synod.operator.model.UpgradeHold;
 import dev.synod.operator.observe.DesiredReader;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.observe.SpecCheck;
@@ -18,6 +21,9 @@ import dev.synod.operator.observe.UpgradeReader;
 import dev.synod.operator.plan.Desired;
 import dev.synod.operator.plan.Upgrade;
 import dev.synod.operator.status.PassResult;
+import io.fabric8.kubernetes.api.model.Secret;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -54,7 +60,12 @@ record Reading(
                                 "the namespace is being deleted, and this cluster with it"));
             }
             objects.owned().forEach(object -> Ownership.check(assumed, object));
-            Reading read = checked(cluster, objects, recorded(cluster, assumed, objects.record()));
+            DesiredObjects asked = recorded(cluster, assumed, objects.record()).keepingPortOpen(
+                    UpgradeHold.keepsPortOpen(cluster.getSpec(), () -> reader.rules(assumed.names())));
+            String running = objects.record().filter(record -> record.latch().initialised())
+                    .map(BootstrapRecord::image).orElse(asked.image());
+            String hold = running.equals(asked.image()) ? "" : hold(cluster, asked, reader);
+            Reading read = checked(cluster, objects, hold.isEmpty() ? asked : asked.keeping(running), hold);
             return read.mayChange()
                     ? new Reading(reader.priority().admissible(read.desiredObjects, objects), objects, true,
                             read.goal, null)
@@ -82,9 +93,28 @@ record Reading(
         return record.levels().isTooOld(desired.image()) ? desired.keeping(record.image()) : desired;
     }
 
+    /**
+     * What a user must set before the members get another image; empty if nothing. The stored list of teams
+     * counts and not the spec, because a member of this release must never start with the previous list.
+     */
+    private static String hold(CoordinationCluster cluster, DesiredObjects desired, ApiReader reader) {
+        Secret stored = reader.secretOfMembers(desired.names());
+        Collection<Allowed> listed = stored != null
+                ? CertificateSecrets.allowedAgents(stored).values()
+                : Optional.ofNullable(cluster.getStatus()).map(CoordinationClusterStatus::teams)
+                        .orElse(List.of()).stream()
+                        .map(it -> new Allowed(it.namespace(), it.namespace(), it.synodNamespace())).toList();
+        List<String> reasons = new ArrayList<>();
+        UpgradeHold.ofTeams(desired.spec(), listed).ifPresent(reasons::add);
+        if (desired.keepsPortOpen()) {
+            reasons.add(UpgradeHold.ofPort(desired.spec()));
+        }
+        return String.join(". Also, ", reasons);
+    }
+
     private static Reading checked(CoordinationCluster cluster, ObservedObjects objects,
-            DesiredObjects desiredObjects) {
-        Upgrade upgrade = UpgradeReader.of(cluster, objects.record(), desiredObjects.image());
+            DesiredObjects desiredObjects, String hold) {
+        Upgrade upgrade = UpgradeReader.of(cluster, objects.record(), desiredObjects.image()).heldBy(hold);
         // A field that cannot be read has its default here, so other rules would report misleading problems.
         List<String> unreadable = TolerantReading.problems(cluster);
         List<String> problems = unreadable.isEmpty() ? SpecCheck.problems(cluster) : unreadable;

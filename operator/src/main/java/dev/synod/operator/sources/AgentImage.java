@@ -23,16 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param versions by image, the releases that the members with this image report
  */
 public record AgentImage(String image, Map<String, Set<String>> versions) {
-    /** The release of an image; empty if members do not show it, and then its tag decides. */
+    /** The release of an image; empty if members do not show it. */
     public String version(String ofImage) {
         Set<String> reported = versions.getOrDefault(ofImage, Set.of());
         return reported.size() == 1 ? reported.iterator().next() : "";
-    }
-
-    /** The release of {@link #image}, as members or else as its tag show it. */
-    public String release() {
-        String reported = version(image);
-        return reported.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : reported;
     }
 
     /** Reads the bootstrap record, and during a rollout also the pods. */

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -82,11 +81,6 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
         return named;
     }
 
-    /** The release of a member that refuses separate teams; empty if none is known. */
-    public Optional<String> withoutSeparateTeams() {
-        return versions.values().stream().filter(AccessObjects::lacksSeparateTeams).sorted().findFirst();
-    }
-
     /** The own Synod namespace of the team in a Kubernetes namespace; null if it has none, or is no team. */
     public @Nullable String synodNamespaceOf(String namespace) {
         return separateTeams.get(namespace);
@@ -101,8 +95,7 @@ public record ClusterOffer(Names names, String uid, String version, int voters, 
     public boolean servesLike(ClusterOffer other) {
         return uid.equals(other.uid) && ports.equals(other.ports) && Objects.equals(image, other.image)
                 && Objects.equals(agentNamespace, other.agentNamespace)
-                && Objects.equals(allowed.podWait(), other.allowed.podWait())
-                && withoutSeparateTeams().equals(other.withoutSeparateTeams());
+                && Objects.equals(allowed.podWait(), other.allowed.podWait());
     }
 
     @Override

@@ -11,17 +11,14 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Instant;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What the operator remembers of a binding.
  *
- * @param synodNamespace the one that its spec asks for; null if it names none
  * @param json the binding without labels and annotations, but with what could not be read. As text it needs
  *     less memory, and has a known size
  */
-public record StoredBinding(Names cluster, Instant created, State state, @Nullable String synodNamespace,
-        String json) implements Summary {
+public record StoredBinding(Names cluster, Instant created, State state, String json) implements Summary {
     private static final KubernetesSerialization TYPES = new KubernetesSerialization();
 
     /** What its status says. */
@@ -52,7 +49,7 @@ public record StoredBinding(Names cluster, Instant created, State state, @Nullab
         var cluster = binding.getSpec().cluster();
         return new StoredBinding(new Names(cluster.name(), cluster.namespace()),
                 ObjectReader.time(meta.getCreationTimestamp()).orElse(Instant.EPOCH), state(binding),
-                binding.getSpec().agent().synodNamespace(), TYPES.asJson(bare));
+                TYPES.asJson(bare));
     }
 
     private static State state(CoordinationBinding binding) {

@@ -65,7 +65,6 @@ public final class StatusBuilder {
     private Map<String, Location> locations = Map.of();
     private @Nullable BackupReport backups;
     private @Nullable Teams teams;
-    private @Nullable Boolean keepsPortOpen;
     private Duration waited = Duration.ZERO;
 
     /**
@@ -95,12 +94,6 @@ public final class StatusBuilder {
     /** Adds the teams that the members accept. With null, the status keeps the previous ones. */
     public StatusBuilder accepting(@Nullable Teams accepted) {
         teams = accepted;
-        return this;
-    }
-
-    /** Sets whether a port stays open as in release 0.10.0. With null, the previous status counts. */
-    public StatusBuilder keepingOpen(@Nullable Boolean isOpen) {
-        keepsPortOpen = isOpen;
         return this;
     }
 
@@ -164,7 +157,7 @@ public final class StatusBuilder {
                 condition("DisruptionAllowed", PodConditions.disruption(desired, pods)),
                 condition("Reconciling", reconciling(ready.isTrue() ? application : ready, stalled)),
                 condition("Stalled", stalled),
-                condition(AccessReport.TYPE, access(members, isApplied)),
+                condition(AccessReport.TYPE, AccessReport.of(desired, isApplied)),
                 condition(FaultTolerance.TYPE, hibernated.isTrue()
                         ? hibernated.as(Truth.Unknown)
                         : observed.isEmpty() ? Fact.NOT_OBSERVED : faultTolerance(members, confirmed)),
@@ -173,7 +166,8 @@ public final class StatusBuilder {
             conditions.add(condition(BackupReport.TYPE, backups.fresh(desired.spec(),
                     before.map(CoordinationClusterStatus::conditions).orElse(List.of()), now)));
         }
-        TeamReport.sharing(teams, before).ifPresent(it -> conditions.add(condition(TeamReport.TYPE, it)));
+        TeamReport.sharing(desired.spec(), teams, before)
+                .ifPresent(it -> conditions.add(condition(TeamReport.TYPE, it)));
         return new CoordinationClusterStatus(
                 generation,
                 latch == null
@@ -199,14 +193,6 @@ public final class StatusBuilder {
                 backups == null ? null : backups.status(),
                 restoreResult(latch, observed.map(Observed::recoveryJob).orElse(null)),
                 TeamReport.teams(teams, before));
-    }
-
-    private Fact access(List<CoordinationClusterStatus.Member> members, boolean isApplied) {
-        boolean wasOpen = before.stream().flatMap(status -> status.conditions().stream())
-                .anyMatch(it -> AccessReport.KEPT_OPEN.equals(it.reason()));
-        return Objects.requireNonNullElse(keepsPortOpen, wasOpen)
-                ? AccessReport.keptOpen(desired.spec())
-                : AccessReport.of(desired.spec(), members, isApplied);
     }
 
     /** The result outlasts its Job, but not the cluster that a recovery replaces. */

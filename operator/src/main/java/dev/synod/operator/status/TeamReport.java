@@ -1,14 +1,14 @@
 package dev.synod.operator.status;
 
-import dev.synod.crd.Agents.Allowed;
 import dev.synod.crd.CoordinationBindingStatus;
+import dev.synod.crd.CoordinationClusterSpec;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Team;
 import dev.synod.crd.CoordinationClusterStatus.Truth;
 import dev.synod.operator.model.Teams;
+import dev.synod.operator.model.UpgradeHold;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the teams of a cluster, and those that share names without having asked for it. */
@@ -21,8 +21,6 @@ public final class TeamReport {
 
     static final String TYPE = CoordinationBindingStatus.NAMES_SHARED;
 
-    private static final int NAMED_MAX = 10;
-
     private TeamReport() {}
 
     /** @param teams null if this pass did not get that far, and then the previous status counts */
@@ -33,24 +31,16 @@ public final class TeamReport {
                         .toList();
     }
 
-    /** The condition NamesShared; empty if all teams are separate. */
-    static Optional<Fact> sharing(@Nullable Teams teams, Optional<CoordinationClusterStatus> before) {
+    /** The condition NamesShared; empty if each team has a Synod namespace. */
+    static Optional<Fact> sharing(CoordinationClusterSpec spec, @Nullable Teams teams,
+            Optional<CoordinationClusterStatus> before) {
         if (teams == null) {
             return before.stream().flatMap(status -> status.conditions().stream())
                     .filter(it -> it.isTrue(TYPE)).findFirst()
                     .map(it -> new Fact(Truth.True, it.reason(), it.message()));
         }
-        List<String> sharing = teams.accepted().allow().stream().filter(it -> it.synodNamespace() == null)
-                .map(Allowed::namespace).toList();
-        if (sharing.isEmpty()) {
-            return Optional.empty();
-        }
-        String message = """
-                these teams have no Synod namespace of their own, so their locks, jobs and values can be \
-                those of other teams: %s. Set synodNamespace in their entries of spec.agents.allow, as \
-                docs/operate/many-teams.md describes""".formatted(named(sharing, ", "));
-        return Optional.of(new Fact(Truth.True, REASON,
-                teams.delays().isEmpty() ? message : message + "; " + named(teams.delays(), "; ")));
+        return UpgradeHold.ofTeams(spec, teams.accepted().allow())
+                .map(message -> new Fact(Truth.True, REASON, message));
     }
 
     /** Asks for the Synod namespaces that the operator cannot know; empty if no team waits for one. */
@@ -58,7 +48,7 @@ public final class TeamReport {
         return teams.undecided().isEmpty()
                 ? Optional.empty()
                 : Optional.of("some teams wait until you set spec.agents.allow[].synodNamespace: "
-                        + named(List.copyOf(teams.undecided().values()), "; "));
+                        + Teams.named(List.copyOf(teams.undecided().values()), "; "));
     }
 
     /** Names the teams whose values would be hard to find if only the manifest and a backup were left. */
@@ -70,11 +60,6 @@ public final class TeamReport {
                 : Optional.of("""
                         a cluster that is restored from this spec alone would not know the Synod namespace \
                         of some teams. Set spec.agents.allow[].synodNamespace to %s"""
-                        .formatted(named(values, ", ")));
-    }
-
-    private static String named(List<String> all, String separator) {
-        String rest = all.size() > NAMED_MAX ? " and " + (all.size() - NAMED_MAX) + " more" : "";
-        return all.stream().limit(NAMED_MAX).collect(Collectors.joining(separator, "", rest));
+                        .formatted(Teams.named(values, ", ")));
     }
 }

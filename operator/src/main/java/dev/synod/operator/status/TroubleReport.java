@@ -168,8 +168,7 @@ public record TroubleReport(Truth isHealthy, List<TeamTrouble> troubles, boolean
         if (status.agent() != null && report == null) {
             earlier.ifPresent(conditions::add);
             troubles = before == null ? List.of() : before.troubles();
-        } else if (status.agent() != null && report != null
-                && (report.isHealthy != Truth.Unknown || earlier.isPresent())) { // old members never report
+        } else if (status.agent() != null && report != null) {
             String since = earlier.filter(it -> it.status() == report.isHealthy)
                     .map(Condition::lastTransitionTime)
                     .orElse(now.truncatedTo(ChronoUnit.SECONDS).toString());

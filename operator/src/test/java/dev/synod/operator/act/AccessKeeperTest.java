@@ -2,13 +2,11 @@ package dev.synod.operator.act;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.operator.model.AccessObjects;
 import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.observe.ObservedObjects;
 import dev.synod.operator.plan.PodSet;
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
@@ -112,52 +110,6 @@ final class AccessKeeperTest {
                     .contains("\nmode paths audit\n", "agent:billing read path:/a");
             assertThat(rules(api)).containsEntry("agents", "billing");
             assertThat(tokens(api)).containsOnlyKeys("app");
-        }
-    }
-
-    private static void writtenByTheLastRelease(ScriptedApi api, String lines) {
-        ConfigMap stored = new ConfigMapBuilder(AccessObjects.file(Clusters.desired("voters: {}"), null))
-                .withData(Map.of("rules", "# Written from spec.access\n" + lines)).build();
-        api.has("/api/v1/namespaces/shop/configmaps/orders-access", null);
-        api.client.resource(stored).create();
-    }
-
-    @Test
-    void namesThatTheLastReleaseLeftOpenStayOpenUntilTheRulesChange() throws IOException {
-        try (ScriptedApi api = new ScriptedApi()) {
-            AccessKeeper keeper = new AccessKeeper(api.client, new SecureRandom());
-            DesiredObjects unchanged = Clusters.desired("access: {zookeeper: {}}");
-            writtenByTheLastRelease(api, "* * *\nmode paths enforce\napplication * path:/\n");
-            for (int pass = 0; pass < 2; pass++) {
-                assertThat(keeper.keep(unchanged, with())).isTrue();
-                assertThat(rules(api).get("rules")).contains("\n* * *\n");
-            }
-
-            assertThat(keeper.keep(Clusters.desired("access: {zookeeper: {mode: Audit}}"), with())).isFalse();
-            assertThat(keeper.keep(unchanged, with())).isFalse();
-            assertThat(rules(api).get("rules")).doesNotContain("\n* * *\n");
-        }
-    }
-
-    @Test
-    void zooKeepersPortStaysOpenOnlyIfTheLastReleaseServedItWithTheseRules() throws IOException {
-        try (ScriptedApi api = new ScriptedApi()) {
-            AccessKeeper keeper = new AccessKeeper(api.client, new SecureRandom());
-            String access = "access: {rules: [{clients: ['*'], verbs: [read]}]}\n";
-            String port = "sidecar: {ports: {zookeeper: 2181}}";
-            String lines = "application * *\n* read default/\n";
-            writtenByTheLastRelease(api, lines);
-            for (int pass = 0; pass < 2; pass++) {
-                assertThat(keeper.keep(Clusters.desired(access + port), with())).isTrue();
-                assertThat(rules(api).get("rules")).endsWith(lines + "* * path:/\nanonymous * path:/\n");
-            }
-            DesiredObjects edited = Clusters.desired(access.replace("read", "hold") + port);
-            assertThat(keeper.keep(edited, with())).isFalse();
-            assertThat(rules(api).get("rules")).doesNotContain("path:");
-
-            writtenByTheLastRelease(api, lines);
-            assertThat(keeper.keep(Clusters.desired(access), with())).isFalse();
-            assertThat(keeper.keep(Clusters.desired(access + port), with())).isFalse();
         }
     }
 

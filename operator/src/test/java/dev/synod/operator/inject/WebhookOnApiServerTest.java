@@ -330,7 +330,7 @@ final class WebhookOnApiServerTest {
         String job = "name: p, annotations: {synod.dev/jobs: a schedule=@daily port=80 path=/ signal=none},";
         assertThat(tried(pod("new").replace("name: p,", job)).err()).isEmpty();
         for (String source : List.of("old", "to-old")) {
-            assertThat(tried(pod(source).replace("name: p,", job)).err()).contains("0.10.0 or later");
+            assertThat(tried(pod(source).replace("name: p,", job)).err()).contains("0.11.0 or later");
         }
     }
 

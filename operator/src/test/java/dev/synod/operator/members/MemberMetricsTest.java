@@ -3,21 +3,14 @@ package dev.synod.operator.members;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.synod.admin.v1.AdminServiceGrpc;
 import dev.synod.operator.members.MemberAdmin.Target;
 import dev.synod.operator.model.Names;
 import dev.synod.operator.plan.Slot;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,25 +72,6 @@ final class MemberMetricsTest {
 
             await().atMost(RealMembers.PATIENCE).untilAsserted(() -> assertThat(scrape(admin))
                     .contains(SERIES, "# missing away/lost-").doesNotContain("time of the scrape is over"));
-        }
-    }
-
-    @Test
-    void aMemberWithoutTheCallAddsNothingBecauseItServesItsNamesItself() {
-        ClientInterceptor unknown = new ClientInterceptor() {
-            @Override
-            public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
-                    Channel next) {
-                String name = method.getFullMethodName();
-                boolean isNew = name.equals(AdminServiceGrpc.getGetMetricsMethod().getFullMethodName());
-                return next.newCall(method.toBuilder().setFullMethodName(isNew ? name + "X" : name).build(),
-                        options);
-            }
-        };
-        try (var admin = new MemberAdmin(List.of(unknown))) {
-            admin.look(members.target());
-
-            await().atMost(RealMembers.PATIENCE).untilAsserted(() -> assertThat(scrape(admin)).isEmpty());
         }
     }
 }

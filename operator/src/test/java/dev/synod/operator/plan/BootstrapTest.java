@@ -159,7 +159,7 @@ final class BootstrapTest {
     @Test
     void noClusterIsCreatedWithAnImageThatIsTooOld() {
         Scene scene = beginning(Scene.empty(), Scene.ofRelease("0.9.0", Scene.empty()), Scene.empty());
-        assertBlocked(scene, Reason.ImageTooOld, "0.10.0 or later");
+        assertBlocked(scene, Reason.ImageTooOld, "0.11.0 or later");
         assertThat(scene.wantsHash("newer").action()).isEqualTo(Scene.delete(Slot.voter(1)));
     }
 

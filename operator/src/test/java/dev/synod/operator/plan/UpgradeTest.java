@@ -101,6 +101,16 @@ final class UpgradeTest {
                 });
     }
 
+    @Test
+    void aHoldIsReportedOnlyWhenNothingElseIsLeftToDo() {
+        Upgrade held = new Upgrade(SIX, Optional.empty(), Optional.of("next:1"), OptionalInt.empty(), AFTER,
+                Optional.empty()).heldBy("a field is missing");
+
+        assertThat(Planner.next(DESIRED, held, seen(6, 6))).isEqualTo(new Decision.Blocked(Reason.UpgradeHeld,
+                "the members keep " + Scene.PINNED + ", because a field is missing"));
+        assertThat(Planner.next(SCALED, held, seen(6, 6))).isInstanceOf(Decision.Act.class);
+    }
+
     private static Scene running(Scene scene, String version, int... voters) {
         for (int voter : voters) {
             Slot slot = Slot.voter(voter);
@@ -113,7 +123,7 @@ final class UpgradeTest {
     private static void assertTooOld(Decision decision, String... words) {
         assertThat(decision).isInstanceOfSatisfying(Decision.Blocked.class, blocked -> {
             assertThat(blocked.reason()).isEqualTo(Reason.ImageTooOld);
-            assertThat(blocked.message()).contains("0.10.0 or later").contains(words);
+            assertThat(blocked.message()).contains("0.11.0 or later").contains(words);
         });
     }
 
@@ -121,10 +131,10 @@ final class UpgradeTest {
     void anUnknownImageIsRefusedWhenItsFirstPodShowsThatItIsTooOld() {
         Upgrade upgrade = new Upgrade(SIX, Optional.of("old:2"), Optional.empty(), OptionalInt.empty(), AFTER,
                 Optional.empty());
-        Observed tried = seen(running(Scene.of(3, 0), "0.9.0", 2), 6, 6);
+        Observed tried = seen(running(Scene.of(3, 0), "0.10.0", 2), 6, 6);
         assertThat(Planner.next(SCALED, upgrade, tried)).isInstanceOfSatisfying(Decision.Act.class,
                 act -> assertThat(act.action()).isEqualTo(new Action.RefuseImage("old:2", 1)));
-        assertThat(Planner.next(SCALED, upgrade, seen(running(Scene.of(3, 0), "0.10.0-SNAPSHOT", 2), 6, 6)))
+        assertThat(Planner.next(SCALED, upgrade, seen(running(Scene.of(3, 0), "0.11.0-SNAPSHOT", 2), 6, 6)))
                 .isEqualTo(SCALES);
         assertThat(Planner.next(Scene.of(3, 0).wants(5, 0).wantsHash("newer").desired(), upgrade, tried))
                 .as("that pod runs an earlier image").isEqualTo(SCALES);
@@ -138,17 +148,17 @@ final class UpgradeTest {
 
     @Test
     void membersThatAreAllTooOldAreOnlyStopped() {
-        Scene scene = running(Scene.of(3, 0), "0.9.0", 0, 1, 2);
-        assertTooOld(scene.decision(), "0.9.0", "spec.hibernate");
-        assertTooOld(scene.wantsHash("newer").decision(), "0.9.0");
+        Scene scene = running(Scene.of(3, 0), "0.10.0", 0, 1, 2);
+        assertTooOld(scene.decision(), "0.10.0", "spec.hibernate");
+        assertTooOld(scene.wantsHash("newer").decision(), "0.10.0");
         scene.hibernate = true;
         assertThat(scene.action()).isEqualTo(new Action.Scale(PodSet.VOTERS, 0));
     }
 
     @Test
     void aSingleMemberThatIsTooOldGetsAnotherImage() {
-        Scene scene = running(Scene.of(1, 0), "0.9.0", 0);
-        assertTooOld(scene.decision(), "0.9.0");
+        Scene scene = running(Scene.of(1, 0), "0.10.0", 0);
+        assertTooOld(scene.decision(), "0.10.0");
         assertThat(scene.wantsHash("newer").action()).isEqualTo(Scene.delete(Slot.voter(0)));
     }
 

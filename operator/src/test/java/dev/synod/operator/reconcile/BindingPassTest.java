@@ -70,20 +70,20 @@ final class BindingPassTest {
         api.close();
     }
 
-    private static CoordinationCluster cluster(String allow, String version) {
+    private static CoordinationCluster cluster(String allow) {
         return Serialization.unmarshal("""
                 metadata: {name: orders, namespace: shop, uid: cluster-1}
                 spec: {agents: {allow: [%s]}}
                 status:
                   image: synod/sidecar:1
                   agentNamespace: shared
-                  members: [{name: orders-0, role: Voter, health: Healthy, version: %s}]"""
-                .formatted(allow, version), CoordinationCluster.class);
+                  members: [{name: orders-0, role: Voter, health: Healthy, version: 0.11.0}]"""
+                .formatted(allow), CoordinationCluster.class);
     }
 
     /** The cluster, after its own pass has written its Secrets. */
     private CoordinationCluster kept(String allow) {
-        CoordinationCluster cluster = cluster(allow, "0.11.0");
+        CoordinationCluster cluster = cluster(allow);
         keepers = Keepers.of(api.client, () -> now);
         keepers.keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS), "");
         return cluster;
@@ -201,14 +201,6 @@ final class BindingPassTest {
     }
 
     @Test
-    void aSeparateTeamWaitsWhileAMemberIsOlderAndAnyOtherDoesNot() {
-        kept(SEPARATE);
-        assertThat(reasonAfterPass(cluster(SEPARATE, "0.10.0"))).isEqualTo("ClusterTooOld");
-        kept("{namespace: billing}");
-        assertThat(reasonAfterPass(cluster("{namespace: billing}", "0.10.0"))).isEqualTo("Ready");
-    }
-
-    @Test
     void anotherSynodNamespaceAppliesOnlyWhenThePodsHaveEnded() {
         reasonAfterPass(kept("{namespace: billing}"));
         CoordinationCluster changed = kept(SEPARATE);
@@ -219,7 +211,7 @@ final class BindingPassTest {
                 .containsEntry("SYNOD_NAMESPACE", "shared");
         api.has(SETTINGS_OF_BINDING, null);
         assertThat(reasonAfterPass(changed)).isEqualTo("NamespaceChanged");
-        assertThat(reasonAfterPass(cluster("", "0.11.0"))).isEqualTo("NotAllowed");
+        assertThat(reasonAfterPass(cluster(""))).isEqualTo("NotAllowed");
         assertThat(reasonAfterPass(changed)).as("after another reason").isEqualTo("NamespaceChanged");
 
         hasPod("Succeeded");
@@ -298,7 +290,7 @@ final class BindingPassTest {
             """)
     void aBindingThatAdoptsTheSettingsOfAnotherClusterWaitsForThePods(String members, String reason) {
         kept(SEPARATE);
-        CoordinationCluster cluster = cluster("{namespace: billing}", "0.11.0"); // has chosen bills itself
+        CoordinationCluster cluster = cluster("{namespace: billing}"); // has chosen bills itself
         pass(cluster);
         ConfigMap orphan = api.client.configMaps().inNamespace("billing").withName("locks-binding").require();
         orphan.getMetadata().setOwnerReferences(List.of());
@@ -362,9 +354,9 @@ final class BindingPassTest {
 
     @Test
     void aTeamThatWaitsForTheFieldLearnsTheLikelyValues() {
-        CoordinationCluster cluster = cluster("{namespace: billing}", "0.11.0");
+        CoordinationCluster cluster = cluster("{namespace: billing}");
         keepers.keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS).allowing(
-                new Teams(Agents.DEFAULT, List.of(), List.of(), Map.of("billing", "x or y"), List.of())), "");
+                new Teams(Agents.DEFAULT, List.of(), Map.of("billing", "x or y"), List.of())), "");
 
         assertThat(reasonAfterPass(cluster)).isEqualTo("NamespaceUnknown");
         assertThat(binding.getStatus().problem()).contains("spec.agents.allow[].synodNamespace", "x or y");
@@ -376,7 +368,7 @@ final class BindingPassTest {
         reasonAfterPass(kept(""));
         kept(SEPARATE);
 
-        assertThat(reasonAfterPass(cluster("{namespace: billing}", "0.11.0")))
+        assertThat(reasonAfterPass(cluster("{namespace: billing}")))
                 .isEqualTo("NamespaceNotConfirmed");
         assertThat(variables()).containsEntry("SYNOD_NAMESPACE", "shared");
     }

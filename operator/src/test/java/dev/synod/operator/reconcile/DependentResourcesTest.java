@@ -19,12 +19,11 @@ import dev.synod.operator.model.Clusters;
 import dev.synod.operator.model.DesiredObjects;
 import dev.synod.operator.model.OperatorSettings;
 import dev.synod.operator.plan.Latch;
-import dev.synod.operator.plan.PodSet;
 import dev.synod.operator.tls.MemberCertificates;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -37,16 +36,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the members get a change of {@code spec.agents.allow}. */
+/** When the members get a change of {@code spec.agents.allow}, and what holds back their upgrade. */
 final class DependentResourcesTest {
     private static final OperatorSettings SETTINGS = Clusters.desired("voters: {}").settings();
     private static final String SECRETS = "/api/v1/namespaces/shop/secrets/";
     private static final String RECORD = "/api/v1/namespaces/shop/configmaps/orders-synod-teams";
+    private static final String ACCESS = "/api/v1/namespaces/shop/configmaps/orders-access";
+    private static final String NEXT = "image: next:1\n";
     private static final String RULES =
             "access: {rules: [{clients: ['agent:a', 'agent:c'], verbs: [read], namespace: common}]}\n";
     private static final String RESTORE =
@@ -68,26 +71,6 @@ final class DependentResourcesTest {
     }
 
     @Test
-    void aReturningTeamThatIsNotSeparateWaitsUntilEveryMemberReadsTheRules() {
-        listedByTheLastRelease("c");
-        CoordinationCluster open = teams("", "a", "b");
-        allowedAfterPass(open);
-        runs(0, open);
-        runs(1, open);
-        api.has(SECRETS + "orders-client.c", null);
-        CoordinationCluster limited = teams(RULES, "a", "c", "d");
-
-        assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "d");
-        runs(1, limited);
-        now = now.plus(Duration.ofDays(70)); // a renewal writes the list too
-        assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "d");
-        assertThat(api.stored()).doesNotContainKey(SECRETS + "orders-client.c");
-
-        runs(0, limited);
-        assertThat(allowedAfterPass(limited)).containsOnlyKeys("a", "c", "d", "-");
-    }
-
-    @Test
     void duringAPauseTeamsAreRemovedButNotAddedOrRenamed() {
         CoordinationCluster running = teams("", "a", "b");
         allowedAfterPass(running);
@@ -101,36 +84,104 @@ final class DependentResourcesTest {
                 .extractingByKey("a").asString().endsWith(" a");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aTeamOfTheLastReleaseKeepsItsLineUntilItsEntryHasTheField(boolean isListLost) {
-        listedByTheLastRelease();
-        if (isListLost) {
-            api.has(SECRETS + "orders-member-tls", null);
-        }
-        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(Map.of("a", "a", "b", "b team.b"));
-        allowedAfterPass(teams("", "b"));
-        assertThat(allowedAfterPass(teams("", "a", "b"))).as("allowed again").containsEntry("a", "a");
+    @Test
+    void teamsWithoutASynodNamespaceSwitchTogetherAndOnlyThenTheImageChanges() {
+        listedByTheLastRelease("a", "b", "c, synodNamespace: c");
+        CoordinationCluster partly = teams(NEXT, "a, synodNamespace: x", "b", "c, synodNamespace: y", "d");
+        assertThat(allowedAfterPass(partly)).isEqualTo(Map.of("a", "a", "b", "b", "c", "c c"));
+        assertThat(hold(partly)).contains("own: b. Set synodNamespace");
 
-        CoordinationCluster asked = teams("", "a, synodNamespace: x");
-        for (String version : List.of("0.10.0-SNAPSHOT", "null")) {
-            asked.setStatus(status("members: [{name: o-0, version: 0.11.0}, {name: o-1, version: %s}]"
-                    .formatted(version)));
-            assertThat(allowedAfterPass(asked)).isEqualTo(Map.of("a", "a", "-", "- team.b"));
-        }
-        asked.setStatus(status("members: [{name: o-0, version: 0.11.0}]"));
-        assertThat(allowedAfterPass(asked)).isEqualTo(Map.of("a", "a x"));
-        assertThat(allowedAfterPass(teams("", "a"))).as("without the field").isEqualTo(Map.of("a", "a x"));
+        CoordinationCluster all = teams(NEXT, "a, synodNamespace: x", "b, synodNamespace: default", "c", "d");
+        assertThat(hold(all)).as("before the members have the list").contains("own: a, b.");
+        assertThat(allowedAfterPass(all))
+                .isEqualTo(Map.of("a", "a x", "b", "b default", "c", "c c", "d", "d team.d"));
+        assertThat(hold(all)).isEmpty();
+        assertThat(allowedAfterPass(teams(NEXT, "a"))).as("without the field").isEqualTo(Map.of("a", "a x"));
+    }
+
+    @Test
+    void aHoldStopsNeitherNewRulesNorRenewalsAndOutlastsTheLossOfTheList() {
+        listedByTheLastRelease("a");
+        CoordinationCluster cluster = teams(NEXT + RULES, "a");
+        String certificate = ofMembers().get("tls.crt");
+        now = now.plus(Duration.ofDays(70));
+        assertThat(allowedAfterPass(cluster)).isEqualTo(Map.of("a", "a"));
+        assertThat(ofMembers().get("tls.crt")).isNotEqualTo(certificate);
+        assertThat(rules()).contains("agent:a read common/");
+
+        api.has(SECRETS + "orders-member-tls", null);
+        cluster.setStatus(status("teams: [{namespace: a}]"));
+        assertThat(hold(cluster)).contains("own: a.");
+        assertThat(allowedAfterPass(cluster)).isEqualTo(Map.of("a", "a"));
+    }
+
+    @Test
+    void aRemovedTeamWithoutASynodNamespaceHoldsNothingAndWaitsWhenItReturns() {
+        listedByTheLastRelease("a", "b, synodNamespace: b");
+        assertThat(allowedAfterPass(teams(NEXT, "b", "c"))).isEqualTo(Map.of("b", "b b", "c", "c team.c"));
+
+        CoordinationCluster returned = teams(NEXT, "a", "b");
+        assertThat(undecided(returned)).containsOnlyKeys("a");
+        api.has(SECRETS + "orders-member-tls", null);
+        assertThat(allowedAfterPass(returned)).as("after the loss of the list").containsOnlyKeys("b");
+        assertThat(hold(returned)).isEmpty();
+    }
+
+    /** The files are those of release 0.11.0, with a semicolon for the end of a line. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            zookeeper: {}             | * * *;mode paths enforce;application * path:/;  | spec.access.rules
+            zookeeper: {mode: Audit}  | * * *;mode paths audit;application * path:/;    | spec.access.rules
+            rules: [{clients: ['*'], verbs: [read]}] \
+                | application * *;* read default/;* * path:/;anonymous * path:/; | spec.access.zookeeper.rules
+            """)
+    void anOpenPortStaysOpenAndHoldsTheImageUntilTheRulesChange(String access, String lines, String field) {
+        String more = NEXT + "sidecar: {ports: {zookeeper: 2181}}\n";
+        CoordinationCluster cluster = teams(more + "access: {" + access + "}\n", "a");
+        isCreated(cluster);
+        allowedAfterPass(cluster);
+        String closed = rules();
+        assertThat(hold(cluster)).isEmpty();
+        String open = "# Written from spec.access\n" + lines.replace(';', '\n');
+        api.has(ACCESS, new ConfigMapBuilder(access()).addToData("rules", open).build());
+
+        allowedAfterPass(cluster);
+        assertThat(rules()).isEqualTo(open);
+        assertThat(hold(cluster)).contains("Set " + field);
+
+        CoordinationCluster changed = teams(more + RULES, "a");
+        assertThat(hold(changed)).isEmpty();
+        allowedAfterPass(changed);
+        allowedAfterPass(cluster);
+        assertThat(rules()).as("with the previous spec").isEqualTo(closed);
+    }
+
+    /** Why the members keep their image; empty if they get that of the spec. */
+    private String hold(CoordinationCluster cluster) {
+        Reading read = Reading.of(cluster, new ApiReader(api.client, () -> now), SETTINGS);
+        String hold = Objects.requireNonNull(read.goal()).upgrade().hold();
+        assertThat(read.desiredObjects().image())
+                .isEqualTo(hold.isEmpty() ? "next:1" : SETTINGS.sidecarImage());
+        return hold;
+    }
+
+    private ConfigMap access() {
+        return api.client.configMaps().inNamespace("shop").withName("orders-access").require();
+    }
+
+    private @Nullable String rules() {
+        return access().getData().get("rules");
     }
 
     @Test
     void aRestoredClusterNeedsOnlyTheRecordWhichTheSelectorOfTheManualIncludes() {
-        listedByTheLastRelease();
-        Map<String, String> before = allowedAfterPass(teams("", "a", "b, synodNamespace: x"));
+        listedByTheLastRelease("a", "b, synodNamespace: x");
+        allowedAfterPass(teams("", "a", "b"));
         api.stored().keySet().stream().filter(path -> !path.equals(RECORD))
                 .forEach(path -> api.has(path, null));
 
-        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(before);
+        assertThat(undecided(teams("", "a", "b"))).containsOnlyKeys("a");
+        assertThat(allowed()).isEqualTo(Map.of("b", "b x"));
         ObjectMeta record = api.client.configMaps().inNamespace("shop").withName("orders-synod-teams")
                 .require().getMetadata();
         assertThat(record.getOwnerReferences()).isEmpty();
@@ -159,7 +210,7 @@ final class DependentResourcesTest {
         CoordinationCluster cluster = teams("", "a");
         has(cluster, new Latch(UUID.randomUUID(), List.of(), true));
 
-        assertThat(undecided(cluster).get("a")).contains("usually default", "or else a");
+        assertThat(undecided(cluster).get("a")).contains("usually a", "or default if");
     }
 
     private Map<String, String> undecided(CoordinationCluster cluster) {
@@ -167,28 +218,27 @@ final class DependentResourcesTest {
     }
 
     @Test
-    void theNamesOfARemovedTeamStayReservedWhileOthersAreNotSeparate() {
-        listedByTheLastRelease();
-        allowedAfterPass(teams("", "a", "b, synodNamespace: x"));
+    void duringAHoldATeamIsRemovedAndItsNamesStayClosed() {
+        listedByTheLastRelease("a", "b, synodNamespace: x", "c, synodNamespace: default");
+        allowedAfterPass(teams("", "a", "b", "c"));
         assertThat(allowedAfterPass(teams("", "a"))).isEqualTo(Map.of("a", "a", "-", "- x"));
-        assertThat(allowedAfterPass(teams("", "a", "b"))).isEqualTo(Map.of("a", "a", "b", "b x"));
-        assertThat(allowedAfterPass(teams("", "c, synodNamespace: y"))).containsOnlyKeys("c");
 
-        allowedAfterPass(teams("", "a", "c"));
+        ConfigMap record = api.client.configMaps().inNamespace("shop").withName("orders-synod-teams").get();
         api.has(RECORD, new ConfigMapBuilder().withNewMetadata().withName("orders-synod-teams").endMetadata()
                 .build());
-        pass(teams("", "a", "c"));
+        pass(teams("", "a"));
         assertThat(allowed()).as("without the record").containsEntry("-", "- x");
+
+        api.has(RECORD, record);
+        assertThat(allowedAfterPass(teams("", "a, synodNamespace: y"))).isEqualTo(Map.of("a", "a y"));
     }
 
     @Test
-    void theNamesThatATeamHasLeftStayClosedAndGoToNoNewTeam() {
-        listedByTheLastRelease();
-        allowedAfterPass(teams(RULES, "a", "b, synodNamespace: x"));
-        allowedAfterPass(teams(RULES, "a", "b, synodNamespace: z"));
+    void theNamesThatATeamHasLeftGoToNoNewTeam() {
+        allowedAfterPass(teams("", "b, synodNamespace: x"));
+        allowedAfterPass(teams("", "b, synodNamespace: z"));
 
-        assertThat(allowedAfterPass(teams(RULES, "a", "b", "x")))
-                .isEqualTo(Map.of("a", "a", "b", "b z", "x", "x team.x", "-", "- x"));
+        assertThat(allowedAfterPass(teams("", "b", "x"))).isEqualTo(Map.of("b", "b z", "x", "x team.x"));
     }
 
     @Test
@@ -235,13 +285,9 @@ final class DependentResourcesTest {
         assertThat(api.stored()).containsKey(RECORD);
     }
 
-    /** That release has written the line {@code a a}, and no record. */
-    private void listedByTheLastRelease() {
-        listedByTheLastRelease("a");
-    }
-
-    private void listedByTheLastRelease(String team) {
-        CoordinationCluster cluster = teams("", team);
+    /** An entry without the field gets a line without a Synod namespace, such as {@code a a}. */
+    private void listedByTheLastRelease(String... entries) {
+        CoordinationCluster cluster = teams("", entries);
         Keepers.of(api.client, () -> now).keep(DesiredObjects.of(cluster, Optional.empty(), SETTINGS), "");
         isCreated(cluster);
     }
@@ -269,24 +315,18 @@ final class DependentResourcesTest {
         return cluster;
     }
 
-    private void runs(int ordinal, CoordinationCluster cluster) {
-        var template = DesiredObjects.of(cluster, Optional.empty(), SETTINGS).set(PodSet.VOTERS, 3, "1Gi")
-                .getSpec().getTemplate();
-        api.has("/api/v1/namespaces/shop/pods/orders-" + ordinal, new PodBuilder()
-                .withNewMetadataLike(template.getMetadata()).withName("orders-" + ordinal)
-                .withNamespace("shop").withUid("pod-" + ordinal).withCreationTimestamp(now.toString())
-                .endMetadata().withSpec(template.getSpec()).withNewStatus().endStatus().build());
-    }
-
     private Map<String, String> allowedAfterPass(CoordinationCluster cluster) {
         assertThat(pass(cluster).failures()).isEmpty();
         return allowed();
     }
 
+    private Map<String, String> ofMembers() {
+        return api.client.secrets().inNamespace("shop").withName("orders-member-tls").require().getData();
+    }
+
     /** The other columns of each line in the list of the members, by the first one. */
     private Map<String, String> allowed() {
-        String encoded = api.client.secrets().inNamespace("shop").withName("orders-member-tls").require()
-                .getData().get("allowed-agents");
+        String encoded = ofMembers().get("allowed-agents");
         return new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII).lines()
                 .map(line -> line.split(" ", 2)).collect(Collectors.toMap(it -> it[0], it -> it[1]));
     }

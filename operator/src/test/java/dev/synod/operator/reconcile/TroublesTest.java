@@ -235,9 +235,11 @@ final class TroublesTest {
     }
 
     @Test
-    void membersThatCannotReportCauseNoCondition() {
+    void aClusterThatNeverHasALeaderMakesTheConditionUnknown() {
         now = now.plus(Troubles.UNKNOWN_AFTER);
 
-        assertThat(update(new ReportedTroubles(List.of(), false, true)).outdated()).isEmpty();
+        update(new ReportedTroubles(List.of(), false, true));
+
+        assertThat(conditions("billing")).containsExactly("WorkHealthy Unknown Unknown");
     }
 }

@@ -2,7 +2,6 @@ package dev.synod.operator.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.synod.crd.Agents;
 import dev.synod.crd.Agents.Allowed;
 import dev.synod.crd.CoordinationClusterStatus;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
@@ -19,8 +18,7 @@ import org.junit.jupiter.api.Test;
 
 final class TeamReportTest {
     private static final Allowed SEPARATE = new Allowed("billing", "billing", "bills");
-    private static final Teams MIXED = new Teams(new Agents(List.of(SEPARATE, new Allowed("old", "old"))),
-            List.of("old gets x later"), List.of(), Map.of(), List.of());
+    private static final Teams MIXED = Teams.of(List.of(SEPARATE, new Allowed("old", "old")));
 
     private static CoordinationClusterStatus status(@Nullable Teams teams,
             @Nullable CoordinationClusterStatus before) {
@@ -37,19 +35,8 @@ final class TeamReportTest {
         assertThat(mixed.conditions()).containsAll(separate).hasSize(separate.size() + 1);
         assertThat(mixed.conditions().getLast()).matches(it -> it.isTrue("NamesShared"))
                 .extracting(Condition::message).asString()
-                .contains("teams: old.", "Set synodNamespace", "old gets x later");
+                .contains("own: old.", "Set synodNamespace");
         assertThat(mixed.separateTeams()).isEqualTo(Map.of("billing", "bills"));
-    }
-
-    @Test
-    void aPortThatIsKeptOpenIsReportedAlsoAfterAPassThatFails() {
-        CoordinationClusterStatus open = new StatusBuilder(Clusters.desired("access: {zookeeper: {}}"), 1L,
-                Optional.empty(), Optional.of(false), Instant.EPOCH).keepingOpen(true).build(Optional.empty(),
-                        null, new PassResult.Decided(new Decision.Await(Reason.Bootstrapping, "")), null);
-
-        assertThat(List.of(open, status(null, open))).allSatisfy(status -> assertThat(status.conditions())
-                .filteredOn(it -> it.type().equals("AccessEnforced")).singleElement()
-                .matches(it -> !it.isTrue("AccessEnforced") && it.message().endsWith("spec.access.rules")));
     }
 
     @Test

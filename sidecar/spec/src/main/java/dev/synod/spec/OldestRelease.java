@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
  */
 public final class OldestRelease {
     private static final int MAJOR = 0;
-    private static final int MINOR = 10;
+    private static final int MINOR = 11;
     private static final Pattern VERSION = Pattern.compile("(\\d{1,9})\\.(\\d{1,9})\\..*");
 
     private OldestRelease() {}
 
     /**
      * Whether a reported version is too old. An unknown one is not. The patch and a suffix do not count,
-     * because release 0.10.0 reports itself as 0.10.0-SNAPSHOT.
+     * because release 0.11.0 reports itself as 0.11.0-SNAPSHOT.
      */
     public static boolean refuses(String version) {
         Matcher parts = VERSION.matcher(version);

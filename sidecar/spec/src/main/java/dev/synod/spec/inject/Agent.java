@@ -16,48 +16,37 @@ import org.jspecify.annotations.Nullable;
  * @param synodNamespace the Synod namespace of the containers; empty for that in the ConfigMap of the source
  * @param resources quantities that replace the defaults; annotations of the pod replace these
  * @param arguments additional flags of the sidecar, each as {@code --name=value}
- * @param version the version that members with this image report; empty if it is unknown
  * @param usualWait how pods without an annotation wait for it; null for the default of the annotation
  */
 public record Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
-        List<String> arguments, String version, @Nullable Wait usualWait) {
-    /** An agent whose version is unknown. */
+        List<String> arguments, @Nullable Wait usualWait) {
+    /** An agent for which pods wait as their annotation says. */
     public Agent(Source source, String image, Ports ports, String synodNamespace, Resources resources,
             List<String> arguments) {
-        this(source, image, ports, synodNamespace, resources, arguments, "", null);
+        this(source, image, ports, synodNamespace, resources, arguments, null);
     }
 
     /**
-     * Returns the same with the version that members with its image report.
+     * Returns this agent, unless its release is too old.
      *
-     * @throws InjectionException if that release is too old
+     * @param reported the version that members with its image report; empty if it is unknown
      */
-    public Agent withVersion(String reported) throws InjectionException {
+    public Agent checked(String reported) throws InjectionException {
         if (OldestRelease.refuses(reported)) {
             throw new InjectionException(
                     OldestRelease.refusal("the agent's image %s (release %s)".formatted(image, reported)));
         }
-        return new Agent(source, image, ports, synodNamespace, resources, arguments, reported, usualWait);
+        return this;
     }
 
     /** Returns the same with another way to wait, or with the default for null. */
     public Agent withWait(@Nullable Wait other) {
-        return new Agent(source, image, ports, synodNamespace, resources, arguments, version, other);
-    }
-
-    /** Agents before release 0.11.0 do not. An unknown release is treated as the current one. */
-    boolean sendsJobSecret() {
-        return !knownVersion().matches("0\\.(\\d|10)\\..*");
-    }
-
-    /** The tag counts only if no member reports a version, as for {@code synodctl inject}. */
-    private String knownVersion() {
-        return version.isEmpty() ? image.replaceAll("@.*|^[^@]*:v?", "") : version;
+        return new Agent(source, image, ports, synodNamespace, resources, arguments, other);
     }
 
     /** Returns the same with another image. */
     public Agent withImage(String other) {
-        return new Agent(source, other, ports, synodNamespace, resources, arguments, "", usualWait);
+        return new Agent(source, other, ports, synodNamespace, resources, arguments, usualWait);
     }
 
     /** How an agent finds its cluster. All objects are in the namespace of the pod. */

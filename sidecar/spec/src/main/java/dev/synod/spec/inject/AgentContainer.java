@@ -73,7 +73,7 @@ final class AgentContainer {
 
     /**
      * Lets the agent notice that it runs in a copy of its namespace. The kubelet fills in the value, so a
-     * restored pod cannot bring the old one. It is a variable, which agents of earlier releases ignore.
+     * restored pod cannot bring the old one.
      */
     static void writeNamespace(Map<String, Object> container) {
         Fields.put(Fields.createdList(container, "env"),

@@ -30,7 +30,6 @@ final class JobsAnnotation {
     private final Map<String, Object> agent;
     private final Agent.Ports ports;
     private final boolean isRepeated;
-    private final boolean sendsSecret;
 
     /**
      * @param agent the container, with all its other fields
@@ -43,7 +42,6 @@ final class JobsAnnotation {
         this.applications = Fields.list(spec, "containers");
         this.agent = agent;
         this.ports = settings.ports();
-        this.sendsSecret = settings.sendsJobSecret();
     }
 
     /** Removes what an earlier {@link #write} has added. */
@@ -80,11 +78,6 @@ final class JobsAnnotation {
         }
         List<String> lines = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        if (!sendsSecret) {
-            warnings.add("""
-                    an agent before release 0.11.0 does not send the header Synod-Secret, so an application \
-                    that checks it refuses each run; upgrade the cluster before you add that check""");
-        }
         long finishSeconds = Math.max(0, graceSeconds(spec) - REST_SECONDS);
         List<HttpJob> jobs =
                 parse().stream().map(job -> job.finishingByDefaultWithin(finishSeconds)).toList();
@@ -101,7 +94,7 @@ final class JobsAnnotation {
                         signal=close unless the handler stops at a disconnect""".formatted(job.name()));
             }
         }
-        // A flag, because an agent of an earlier release refuses to start with it. Kubernetes reads $$ as $.
+        // Kubernetes reads $$ as $.
         List<Object> arguments = Fields.createdList(agent, "args");
         arguments.add(FLAG + String.join(";", lines).replace("$", "$$"));
         if (hasNamespace) {

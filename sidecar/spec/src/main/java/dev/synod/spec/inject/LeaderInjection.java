@@ -42,7 +42,7 @@ public final class LeaderInjection {
     private static final int DEFAULT_CONNECTIONS = 1_024;
     /** Each can keep 16 KiB on the heap of the agent, whose size does not follow its memory limit. */
     private static final int CONNECTIONS_MAX = 4_096;
-    // A lower limit is refused. This is less than the default, so that the pods of release 0.6 stay valid.
+    // A lower limit is refused. This is less than the default, so that pods with a tight limit stay valid.
     private static final long CONNECTION_KIB = 160;
     private static final long OTHER_MIB = 96;
     private static final long TIME_MILLIS_MAX = 300_000;
@@ -90,7 +90,6 @@ public final class LeaderInjection {
         checkRoom();
         labels.put(CANDIDATE, "true");
         List<Object> arguments = Fields.createdList(agent, "args");
-        // Flags, because an agent of an earlier release refuses to start with them, but ignores variables.
         ANNOTATIONS.stream().filter(this::has).forEach(name -> arguments.add(flag(name) + argument(name)));
         if (hasNamespace && !has(NAMESPACE)) {
             arguments.add(flag(NAMESPACE) + "$(SYNOD_NAMESPACE)");
@@ -120,7 +119,6 @@ public final class LeaderInjection {
     private void addGate() throws InjectionException {
         setVariable(POD_ADDRESS, "status.podIP");
         addResignHook(agent, ports, PORT);
-        // Variables, which agents of earlier releases ignore.
         Fields.put(Fields.createdList(agent, "env"), Fields.of("name", POD_GRACE,
                 "value", Math.min(JobsAnnotation.graceSeconds(spec), GRACE_SECONDS_MAX) + "s"));
         for (Map.Entry<String, Integer> own : ownPorts().entrySet()) {

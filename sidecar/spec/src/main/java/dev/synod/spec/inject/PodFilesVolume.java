@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The volume in which an agent sees labels and annotations of its pod. Earlier releases ignore some. */
+/** The volume in which an agent sees labels and annotations of its pod. */
 public final class PodFilesVolume {
     public static final String NAME = "synod-pod";
     /** The operator gives this annotation to a pod that is not ready. */
@@ -32,7 +32,7 @@ public final class PodFilesVolume {
     static void write(Map<String, Object> spec, Map<String, Object> agent, boolean hasGate) {
         Object present = Fields.named(Fields.list(spec, "volumes"), NAME);
         if (present != null && !hasGate && Fields.named(Fields.list(agent, "env"), VARIABLE) == null) {
-            return; // the pod has a volume of its own with this name, which earlier releases allowed
+            return; // the pod has a volume of its own with this name
         }
         List<Object> files = new ArrayList<>();
         files.add(file(ORIGINAL, "labels", hasGate ? LeaderInjection.CANDIDATE : AgentPod.AGENT_OF));

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * A probe of the application with plain HTTP, which its agent repeats because it cannot see the results of
- * the kubelet. The agent gets the probes in a variable, which earlier releases ignore.
+ * the kubelet. The agent gets the probes in a variable.
  *
  * @param isLiveness false for a readiness probe
  * @param headers those of the manifest

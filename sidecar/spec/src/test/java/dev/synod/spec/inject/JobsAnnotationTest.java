@@ -106,17 +106,6 @@ final class JobsAnnotationTest {
         assertThatThrownBy(() -> admit(JOB)).hasMessageContaining("SYNOD_JOB_SECRET is empty or refers");
     }
 
-    @ParameterizedTest
-    @CsvSource({"0.10.0-SNAPSHOT, true", "0.11.0, false", "1.0.0, false"})
-    void anAgentThatDoesNotSendTheSecretGetsAWarning(String version, boolean warns)
-            throws InjectionException {
-        annotations.put("synod.dev/jobs", JOB);
-
-        Optional<String> warning = AgentPod.in(pod).orElseThrow().admit(AGENT.withVersion(version));
-
-        assertThat(warning.orElse("").contains("Synod-Secret")).isEqualTo(warns);
-    }
-
     @Test
     void byDefaultARunMayUseTheGracePeriodOfItsPod() throws InjectionException {
         Map<String, Object> spec = Fields.object(pod, "spec");
@@ -278,7 +267,7 @@ final class JobsAnnotationTest {
 
     @Test
     void anAgentOfAReleaseThatIsTooOldIsRefused() {
-        assertThatThrownBy(() -> AGENT.withVersion("0.9.0")).isInstanceOf(InjectionException.class)
-                .hasMessageContainingAll(AGENT.image(), "0.9.0", "0.10.0 or later");
+        assertThatThrownBy(() -> AGENT.checked("0.10.0")).isInstanceOf(InjectionException.class)
+                .hasMessageContainingAll(AGENT.image(), "0.10.0", "0.11.0 or later");
     }
 }
