@@ -1,6 +1,5 @@
 package dev.synod.node;
 
-import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
@@ -45,7 +44,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -144,7 +142,7 @@ final class AllowedAgentsTest {
     @Test
     void theCertificateOfABindingWorksOnlyInItsNamespaceAndThatOfTheClusterInAll() throws Exception {
         var authority = new Certificates(folder);
-        allow("billing bills\n");
+        allow("billing bills default\n");
         Node member = member(authority);
         CertificateFiles ofBinding = authority.issueToNamespace("billing", "bills");
 
@@ -157,40 +155,48 @@ final class AllowedAgentsTest {
     @Test
     void anAgentIsRefusedUntilItsNamespaceIsListedWithItsName() throws Exception {
         var authority = new Certificates(folder);
-        allow("billing other\nother bills\n");
+        allow("billing other default\nother bills default\n");
         Node member = member(authority);
         AgentNode agent = agent(member, authority.issueToNamespace("billing", "bills"));
         awaitRefusal(agent, member);
 
-        allow("billing bills\n");
+        allow("billing bills default\n");
 
         awaitReadiness(agent, READY);
     }
 
     @Test
+    void aMemberDoesNotStartIfATeamHasNoSynodNamespace() throws Exception {
+        var authority = new Certificates(folder);
+        allow("billing bills default\nshipping shipping\n");
+
+        assertThatThrownBy(() -> member(authority)).isInstanceOf(StartException.class)
+                .hasMessageContainingAll("shipping shipping", "third column", "synodNamespace");
+    }
+
+    @Test
     void sessionsHaveTheNamespaceOfTheCertificateWhateverTheirClientsSay() throws Exception {
         var authority = new Certificates(folder);
-        allow("billing bills\n");
+        allow("billing bills default\n");
         Node member = member(authority);
         AgentNode bound = agent(member, authority.issueToNamespace("billing", "bills"));
         AgentNode local = agent(member, authority.issueToAgent("reports"));
         awaitReadiness(bound, READY);
         awaitReadiness(local, READY);
         ManagedChannel team = channel(bound);
-        Map<String, String> sixteen = IntStream.range(0, 16).boxed().collect(toMap(i -> "k" + i, i -> "v"));
+        ManagedChannel ofCluster = channel(local);
 
         assertThat(labelsOfSession(team, Map.of(NAMESPACE, "shipping", "pod", "web", "zone", "a")))
                 .isEqualTo(Map.of(NAMESPACE, "billing", "pod", "web", "zone", "a"));
-        assertThat(labelsOfSession(channel(local), Map.of(NAMESPACE, "shipping"))).isEmpty();
-        assertThat(labelsOfSession(team, sixteen)).isEqualTo(sixteen);
+        assertThat(labelsOfSession(ofCluster, Map.of(NAMESPACE, "shipping"))).isEmpty();
 
         assertThat(acquires(team, WholeMember.session(team))).isTrue();
         int port = bound.ports().port(Setting.LISTEN_ZOOKEEPER);
         started.add(new ZooKeeper("127.0.0.1:" + port, 30_000, event -> {}));
-        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(overview(team).getSessionsList())
+        await().atMost(Cluster.PATIENCE).untilAsserted(() -> assertThat(overview(ofCluster).getSessionsList())
                 .filteredOn(session -> session.getIdentity().equals("zookeeper"))
                 .extracting(Session::getLabelsMap).contains(Map.of(NAMESPACE, "billing")));
-        GetOverviewResponse overview = overview(team);
+        GetOverviewResponse overview = overview(ofCluster);
         assertThat(overview.getLocks(0).getHolders(0).getClaimant().getLabelsMap())
                 .isEqualTo(overview.getHandovers(0).getNext().getLabelsMap())
                 .isEqualTo(Map.of(NAMESPACE, "billing"));
@@ -214,7 +220,7 @@ final class AllowedAgentsTest {
     @Test
     void aTeamLosesTheWatchesAndLocksOfASynodNamespaceThatItNoLongerReaches() throws Exception {
         var authority = new Certificates(folder);
-        allow("billing bills\n");
+        allow("billing bills default\n");
         AgentNode agent = agent(member(authority), authority.issueToNamespace("billing", "bills"));
         awaitReadiness(agent, READY);
         ManagedChannel team = channel(agent);
@@ -236,7 +242,7 @@ final class AllowedAgentsTest {
     @Test
     void aRemovedAgentIsCutOffAndItsLockPassesOnOnlyAfterItsGuarantee() throws Exception {
         var authority = new Certificates(folder);
-        allow("billing bills\n");
+        allow("billing bills default\n");
         Node member = member(authority);
         AgentNode removed = agent(member, authority.issueToNamespace("billing", "bills"));
         AgentNode staying = agent(member, authority.issue(PeerRole.AGENT));

@@ -70,7 +70,7 @@ final class OpenPortsTest {
     static void start(@TempDir Path folder) throws Exception {
         var authority = new Certificates(folder);
         Files.writeString(folder.resolve("allowed-agents"),
-                "marked-team marked-agent marked-names\nmarked-sharer marked-sharer\n");
+                "marked-team marked-agent marked-names\nmarked-sharer marked-sharer default\n");
         Path tokens = Files.createDirectory(folder.resolve("tokens"));
         Files.writeString(tokens.resolve("admin"), "of-admin");
         Files.writeString(tokens.resolve("marked-reader"), "of-reader");

@@ -51,8 +51,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
@@ -70,13 +68,14 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Teams behind real agents, in a cluster without rules. The team {@code old} is not separate. */
+/** Teams behind real agents, in a cluster without rules. The team {@code plain} has {@code default}. */
 @Tag("whole")
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class SeparateTeamsTest {
     private static final String PACKAGE = "synod.coordination.v1.";
-    private static final String TEAMS = "billing billing billing\nshipping shipping shipping\nold old\n";
+    private static final String TEAMS =
+            "billing billing billing\nshipping shipping shipping\nplain plain default\n";
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
 
     /** What a call needs beside the namespace, the name and the session to aim at another team. */
@@ -97,7 +96,7 @@ final class SeparateTeamsTest {
     private Node member;
     private Team billing;
     private Team shipping;
-    private Team old;
+    private Team plain;
 
     private record Team(AgentNode agent, ManagedChannel channel) {
         int zooKeeperPort() {
@@ -109,12 +108,12 @@ final class SeparateTeamsTest {
     void start(@TempDir Path temporary) throws Exception {
         folder = temporary;
         authority = new Certificates(folder);
-        allow(TEAMS + "moving moving\n");
+        allow(TEAMS + "moving moving default\n");
         Cluster cluster = open(new Cluster(folder, 1, authority.issue(PeerRole.MEMBER)));
         member = cluster.nodes.get(cluster.awaitLeader());
         billing = team("billing", "billing");
         shipping = team("shipping", "shipping");
-        old = team("old", "");
+        plain = team("plain", "");
     }
 
     @AfterAll
@@ -189,7 +188,7 @@ final class SeparateTeamsTest {
                 .filter(method -> method.getFullMethodName().startsWith(PACKAGE))
                 .filter(method -> !FOR_ALL.contains(nameOf(method))).toList();
         assertThat(methods).hasSizeGreaterThan(35);
-        for (Team stranger : List.of(shipping, old)) {
+        for (Team stranger : List.of(shipping, plain)) {
             for (MethodDescriptor<?, ?> method : methods) {
                 assertThat(aim(stranger, method, session.getSessionNumber()).getCode()).as(nameOf(method))
                         .isEqualTo(Status.Code.PERMISSION_DENIED);
@@ -246,7 +245,7 @@ final class SeparateTeamsTest {
 
     @Test
     void requestsWithoutANamespaceUseThatOfTheAgent() throws Exception {
-        for (Team team : List.of(billing, shipping, old)) {
+        for (Team team : List.of(billing, shipping, plain)) {
             assertThat(ask(team, "GET", "/v1/values/colour", "")).startsWith("404");
             ValueServiceGrpc.newBlockingStub(team.channel)
                     .putValue(PutValueRequest.newBuilder().setKey("colour").build());
@@ -264,28 +263,25 @@ final class SeparateTeamsTest {
                 .doesNotContain("SYNOD_NAMESPACE");
         assertThat(call(shipping, "OverviewService/GetOverview", "{\"prefix\":\"@shipping/\"}"))
                 .contains("members").doesNotContain("NAME_INVALID");
-        assertThat(call(old, "OverviewService/GetOverview", "{}")).contains("default/nightly");
-        assertThat(call(old, "AccessService/WhoAmI", "{}")).contains("allButTeams");
+        assertThat(call(plain, "OverviewService/GetOverview", "{}")).contains("default/nightly");
     }
 
     @Test
-    void aSeparateTeamMustLeaveRoomForTheLabelOfItsNamespace() {
+    void aTeamMustLeaveRoomForTheLabelOfItsNamespace() {
         var request = CreateSessionRequest.newBuilder();
         for (int i = 1; i < 16; i++) {
             request.putLabels("label" + i, "");
         }
-        var ofSeparate = SessionServiceGrpc.newBlockingStub(shipping.channel);
-        assertThat(ofSeparate.createSession(request.build()).getSessionNumber()).isPositive();
+        var sessions = SessionServiceGrpc.newBlockingStub(shipping.channel);
+        assertThat(sessions.createSession(request.build()).getSessionNumber()).isPositive();
 
         request.putLabels("label16", "");
-        assertThatThrownBy(() -> ofSeparate.createSession(request.build()))
+        assertThatThrownBy(() -> sessions.createSession(request.build()))
                 .hasMessageContainingAll("INVALID_ARGUMENT", "at most 15", "synod.dev/namespace");
-        assertThat(SessionServiceGrpc.newBlockingStub(old.channel).createSession(request.build())
-                .getSessionNumber()).isPositive();
     }
 
     @Test
-    void aTeamBecomesSeparateWithoutARestart() throws Exception {
+    void aTeamGetsAnotherSynodNamespaceWithoutARestart() throws Exception {
         Team moving = team("moving", "");
         assertThat(ask(moving, "PUT", "/v1/values/moved", "")).startsWith("200");
 
@@ -294,7 +290,7 @@ final class SeparateTeamsTest {
         await().atMost(Cluster.PATIENCE)
                 .until(() -> ask(moving, "GET", "/v1/values/moved", "").startsWith("403"));
         assertThat(ask(moving, "PUT", "/v1/values/moved?namespace=moving", "")).startsWith("200");
-        assertThat(ask(old, "GET", "/v1/values/moved?namespace=moving", "")).startsWith("403");
+        assertThat(ask(plain, "GET", "/v1/values/moved?namespace=moving", "")).startsWith("403");
     }
 
     private ZooKeeper connect(Team team, String chroot) throws Exception {
@@ -310,29 +306,20 @@ final class SeparateTeamsTest {
 
     @Test
     void eachTeamHasItsOwnNodesAndLearnsNothingOfThoseOfAnother() throws Exception {
-        var events = new LinkedBlockingQueue<String>();
-        ZooKeeper neighbour = connect(old, "");
-        neighbour.addWatch("/", event -> events.add(String.valueOf(event.getPath())),
-                AddWatchMode.PERSISTENT_RECURSIVE);
         CuratorFramework curator = open(CuratorFrameworkFactory
                 .newClient("127.0.0.1:" + billing.zooKeeperPort(), new RetryOneTime(1)));
         curator.start();
         curator.create().creatingParentsIfNeeded().forPath("/teams/billing");
         ZooKeeper owner = connect(billing, "/teams/billing");
         owner.create("/secret", new byte[1], OPEN, EPHEMERAL);
-        neighbour.create("/legacy", null, OPEN, PERSISTENT);
 
-        assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/teams");
-        assertThat(events.poll(Cluster.PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("/legacy");
-        assertThat(neighbour.getState().isConnected()).isTrue();
-        ZooKeeper separate = connect(shipping, "");
-        assertThatThrownBy(() -> separate.getData("/legacy", false, null))
-                .isInstanceOf(NoAuthException.class);
-        for (ZooKeeper stranger : List.of(separate, neighbour)) {
+        for (ZooKeeper stranger : List.of(connect(shipping, ""), connect(plain, ""))) {
             assertThat(List.<ThrowingCallable>of(() -> stranger.exists("/teams/billing/secret", false),
                     () -> stranger.delete("/teams/billing/secret", -1),
                     () -> stranger.create("/teams/billing/a", null, OPEN, PERSISTENT),
+                    () -> stranger.create("/outside", new byte[1], OPEN, PERSISTENT),
                     () -> stranger.addWatch("/teams/billing", _ -> {}, AddWatchMode.PERSISTENT_RECURSIVE),
+                    () -> stranger.addWatch("/", _ -> {}, AddWatchMode.PERSISTENT_RECURSIVE),
                     () -> stranger.getChildren("/teams", false), () -> stranger.setACL("/teams", OPEN, -1),
                     () -> stranger.setACL("/", OPEN, -1)))
                     .allSatisfy(it -> assertThatThrownBy(it).isInstanceOf(NoAuthException.class));
@@ -340,7 +327,7 @@ final class SeparateTeamsTest {
         }
         String session = "sid=0x%x,".formatted(owner.getSessionId());
         assertThat(word(billing, "cons")).contains(session);
-        for (Team stranger : List.of(shipping, old)) {
+        for (Team stranger : List.of(shipping, plain)) {
             assertThat(word(stranger, "cons")).contains("sid=").doesNotContain(session);
             assertThat(List.of(word(stranger, "dump"), word(stranger, "wchp"), word(stranger, "crst")))
                     .allMatch(answer -> answer.contains("needs an access rule"));

@@ -65,7 +65,8 @@ final class TeamConnectionsTest {
     @BeforeEach
     void start() throws Exception {
         var authority = new Certificates(folder);
-        Files.writeString(folder.resolve("allowed-agents"), "billing billing\nshipping shipping\n");
+        Files.writeString(folder.resolve("allowed-agents"),
+                "billing billing default\nshipping shipping default\n");
         startMember(authority.issue(PeerRole.MEMBER));
         ofShipping = ofAgent(authority.issueToNamespace("shipping", "shipping"));
         shipping = Objects.requireNonNull(ofShipping.security().client());

@@ -95,11 +95,6 @@ public final class Access {
         return ofTeams.teams();
     }
 
-    /** Whether the client is an agent of a separate team. */
-    public boolean isSeparate(Caller caller) {
-        return ofTeams.isSeparate(caller);
-    }
-
     /** What this process knows about rights that other members may have earlier. */
     public RuleLag lag() {
         return lag;

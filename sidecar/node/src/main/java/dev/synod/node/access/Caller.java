@@ -68,8 +68,8 @@ public record Caller(String name, Proof proof, Object key, String namespace) {
 
     /**
      * The sorted labels of a new session of this client: those that it asks for, and its namespace, which it
-     * cannot choose. If the client needs all labels for itself, the namespace is left out. A separate team
-     * is refused such a session.
+     * cannot choose. If the client needs all labels for itself, the namespace is left out, and the caller
+     * refuses the session.
      */
     public List<Label> sessionLabels(List<Label> asked) {
         List<Label> labels = new ArrayList<>(asked);

@@ -1,10 +1,7 @@
 package dev.synod.node.access;
 
-import dev.synod.state.TeamPaths;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rights of one client in a protocol whose names are paths. A right for a path also applies to all paths
@@ -14,23 +11,17 @@ public final class PathRights {
     static final String ROOT = "/";
 
     /** Everything is allowed. */
-    static final PathRights ALL = new PathRights(Mode.OPEN,
-            Map.of(Verb.READ, List.of(ROOT), Verb.WRITE, List.of(ROOT)), Border.NONE);
+    static final PathRights ALL =
+            new PathRights(Mode.OPEN, Map.of(Verb.READ, List.of(ROOT), Verb.WRITE, List.of(ROOT)));
 
     private final Mode mode;
     private final List<String> read;
     private final List<String> write;
-    private final Border border;
-    private final @Nullable PathRights whileAudited;
 
-    PathRights(Mode mode, Map<Verb, List<String>> allowed, Border border) {
+    PathRights(Mode mode, Map<Verb, List<String>> allowed) {
         this.mode = mode;
         this.read = highest(allowed.getOrDefault(Verb.READ, List.of()));
         this.write = highest(allowed.getOrDefault(Verb.WRITE, List.of()));
-        this.border = border;
-        this.whileAudited = mode == Mode.AUDIT && border.exists()
-                ? new PathRights(Mode.ENFORCE, allowed, border.opened())
-                : null;
     }
 
     /** Removes paths that are below others. */
@@ -46,12 +37,7 @@ public final class PathRights {
 
     /** The rights beyond which requests are refused; see {@link Rights#enforced}. */
     public PathRights enforced() {
-        return mode == Mode.AUDIT ? Objects.requireNonNullElse(whileAudited, ALL) : this;
-    }
-
-    /** Whether the client may use all nodes except those of separate teams, beside its {@link #paths}. */
-    public boolean allowAllButTeams() {
-        return border.isOpen();
+        return mode == Mode.AUDIT ? ALL : this;
     }
 
     /** The paths for which the verb is allowed. Only reading and writing apply to paths. */
@@ -66,9 +52,6 @@ public final class PathRights {
 
     /** Whether the verb is allowed for the node with this path. */
     public boolean allow(Verb verb, String path) {
-        if (border.isOpen() && isOutsideTeams(verb, path)) {
-            return true;
-        }
         List<String> allowed = paths(verb);
         for (int i = 0; i < allowed.size(); i++) {
             if (isWithin(path, allowed.get(i))) {
@@ -78,22 +61,8 @@ public final class PathRights {
         return false;
     }
 
-    /**
-     * The parents of the teams' nodes are not outside: their access control lists could shut a team out, and
-     * the children of one are the names of the teams.
-     */
-    private boolean isOutsideTeams(Verb verb, String path) {
-        if (path.equals(ROOT)) {
-            return verb == Verb.READ;
-        }
-        return !path.equals(TeamPaths.TEAMS) && !border.closed().contains(TeamPaths.teamOf(path));
-    }
-
     /** Whether the verb is allowed for this path or for one below it, by a rule that names it. */
     public boolean leadTo(Verb verb, String path) {
-        if (border.isOpen() && isWithin(TeamPaths.TEAMS, path)) {
-            return true;
-        }
         List<String> allowed = paths(verb);
         for (int i = 0; i < allowed.size(); i++) {
             if (isWithin(allowed.get(i), path)) {

@@ -7,9 +7,6 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The rights of one client: for each verb, the prefixes of allowed names. A name {@code a} in namespace
@@ -20,8 +17,8 @@ public final class Rights {
     public static final Rights ALL = everything();
 
     /** Nothing is allowed. */
-    public static final Rights NONE = new Rights(Mode.ENFORCE, Map.of(),
-            new PathRights(Mode.ENFORCE, Map.of(), Border.NONE), Border.NONE, "");
+    public static final Rights NONE =
+            new Rights(Mode.ENFORCE, Map.of(), new PathRights(Mode.ENFORCE, Map.of()), "");
 
     /** Limits the length of messages, because gRPC sends them in headers, which are limited to 8 KiB. */
     private static final int NAMES_SHOWN_MAX = 3;
@@ -29,19 +26,13 @@ public final class Rights {
     private final String[][] prefixes = new String[Verb.values().length][];
     private final Mode mode;
     private final PathRights paths;
-    private final Border border;
     private final String ownNamespace;
-    private final @Nullable Rights whileAudited;
 
-    /** @param ownNamespace the Synod namespace of a separate team; empty for other clients */
-    Rights(Mode mode, Map<Verb, List<String>> allowed, PathRights paths, Border border, String ownNamespace) {
+    /** @param ownNamespace the Synod namespace of a team; empty for other clients */
+    Rights(Mode mode, Map<Verb, List<String>> allowed, PathRights paths, String ownNamespace) {
         this.mode = mode;
         this.paths = paths;
-        this.border = border;
         this.ownNamespace = ownNamespace;
-        this.whileAudited = mode == Mode.AUDIT && border.exists()
-                ? new Rights(Mode.ENFORCE, allowed, paths, border.opened(), ownNamespace)
-                : null;
         for (Verb verb : Verb.values()) {
             prefixes[verb.ordinal()] = shortest(allowed.getOrDefault(verb, List.of()));
         }
@@ -52,7 +43,7 @@ public final class Rights {
         for (Verb verb : Verb.values()) {
             all.put(verb, List.of(""));
         }
-        return new Rights(Mode.OPEN, all, PathRights.ALL, Border.NONE, "");
+        return new Rights(Mode.OPEN, all, PathRights.ALL, "");
     }
 
     /** What happens to a call that these rights do not allow, if {@link #enforced} allows it. */
@@ -60,17 +51,9 @@ public final class Rights {
         return mode;
     }
 
-    /**
-     * The rights beyond which calls are refused. While rules are only audited, that is everything, except for
-     * what one team may not do to a separate one.
-     */
+    /** The rights beyond which calls are refused. While rules are only audited, that is everything. */
     public Rights enforced() {
-        return mode == Mode.AUDIT ? Objects.requireNonNullElse(whileAudited, ALL) : this;
-    }
-
-    /** Whether the client may use all names except those of separate teams, beside its {@link #prefixes}. */
-    public boolean allowAllButTeams() {
-        return border.isOpen();
+        return mode == Mode.AUDIT ? ALL : this;
     }
 
     /** The rights for paths, which are separate from those for names. */
@@ -94,9 +77,6 @@ public final class Rights {
      * job or a group also apply to the keys and locks that Synod uses for it.
      */
     public boolean allow(Verb verb, String namespace, String name) {
-        if (needsNoRule(verb, namespace)) {
-            return true;
-        }
         int own = startOfOwnName(name);
         for (String prefix : prefixes[verb.ordinal()]) {
             if (covers(prefix, namespace, name, 0)
@@ -106,10 +86,6 @@ public final class Rights {
             }
         }
         return false;
-    }
-
-    private boolean needsNoRule(Verb verb, String namespace) {
-        return verb != Verb.ADMINISTER && border.admits(namespace);
     }
 
     private static int startOfOwnName(String name) {
@@ -130,9 +106,6 @@ public final class Rights {
      * (exclusive). An empty {@code end} is the end of the namespace.
      */
     boolean allow(Verb verb, String namespace, String from, String end) {
-        if (needsNoRule(verb, namespace)) {
-            return true;
-        }
         for (String prefix : prefixes[verb.ordinal()]) {
             if (covers(prefix, namespace, from, 0) && covers(prefix, namespace.length() + 1, end)) {
                 return true;
@@ -178,12 +151,6 @@ public final class Rights {
         return List.copyOf(Arrays.asList(prefixes[verb.ordinal()]));
     }
 
-    /** The {@link #prefixes}, and those of these Synod namespaces that need no rule; sorted and disjoint. */
-    public List<String> prefixes(Verb verb, Stream<String> namespaces) {
-        return List.of(shortest(Stream.concat(prefixes(verb).stream(),
-                namespaces.filter(name -> needsNoRule(verb, name)).map(name -> name + '/')).toList()));
-    }
-
     /**
      * Sentences for a team that may use the wrong namespace, each with a space after it; may be empty.
      *
@@ -208,9 +175,6 @@ public final class Rights {
      * other verbs if it has none.
      */
     String alternatives(Verb verb) {
-        if (border.isOpen()) {
-            return "the names of separate teams, and calls for all names, need a rule";
-        }
         if (prefixes[verb.ordinal()].length > 0) {
             return "it may " + verb.word() + " " + names(verb);
         }

@@ -37,13 +37,13 @@ final class Rules {
 
     /**
      * The key of the rules that allow every client everything. They open a port as if it had no rules, so
-     * they do not cross the border of a separate team.
+     * they do not cross the border of a team.
      */
     private static final String OPENED = "opened";
     private static final Set<Verb> OF_PATHS = Set.of(Verb.READ, Verb.WRITE);
 
     /** The rules of a process without an access file. */
-    static final Rules OPEN = Parser.open();
+    static final Rules OPEN = new Rules(new Parser(), Map.of(), Rights.ALL, Rights.ALL);
 
     private final Parser lines;
     private final Map<Object, Rights> byClient;
@@ -92,13 +92,6 @@ final class Rules {
         /** The modes that the file sets, by their second column. */
         private final Map<String, Mode> modes = new HashMap<>();
 
-        static Rules open() {
-            Parser none = new Parser();
-            none.names.put(OPENED, Map.of());
-            none.paths.put(OPENED, Map.of());
-            return new Rules(none, Map.of(), Rights.ALL, Rights.ALL);
-        }
-
         void add(String where, String[] columns) throws WrongRuleException {
             if (columns[0].equals("mode")) {
                 addMode(where, columns);
@@ -142,8 +135,8 @@ final class Rules {
         }
 
         Rules rules() {
-            // Files of the operator have no line for paths unless the spec has one, because the earliest
-            // releases refuse it. The administrator must not lose the port by that.
+            // Files of the operator have no line for paths unless the spec has one. The administrator must
+            // not lose the port by that.
             Object administrator = Caller.APPLICATION.key();
             if (paths.isEmpty() && !modes.containsKey("paths") && Stream.of(Verb.values()).allMatch(
                     verb -> joined(names, List.of(administrator)).getOrDefault(verb, List.of())
@@ -161,7 +154,7 @@ final class Rules {
         /** The sum of the rights of some clients. */
         private Rights rights(List<Object> clients) {
             return new Rights(modeOfNames(), joined(names, clients),
-                    new PathRights(modeOfPaths(), joined(paths, clients), Border.NONE), Border.NONE, "");
+                    new PathRights(modeOfPaths(), joined(paths, clients)), "");
         }
 
         Mode modeOfNames() {
@@ -259,8 +252,8 @@ final class Rules {
         return own == null ? ofOthers : own;
     }
 
-    /** The rights of a separate team in every mode: its Synod namespace, its nodes, and what rules add. */
-    Rights ofSeparate(Caller agent, String namespace) {
+    /** The rights of a team in every mode: its Synod namespace, its nodes, and what rules add. */
+    Rights ofTeam(Caller agent, String namespace) {
         List<Object> clients = List.of(agent.key(), EVERYONE);
         Map<Verb, List<String>> names = joined(lines.names, clients);
         Map<Verb, List<String>> paths = joined(lines.paths, clients);
@@ -270,16 +263,6 @@ final class Rules {
         for (Verb verb : OF_PATHS) {
             paths.computeIfAbsent(verb, key -> new ArrayList<>()).add(TeamPaths.ofTeam(namespace));
         }
-        return new Rights(Mode.ENFORCE, names, new PathRights(Mode.ENFORCE, paths, Border.NONE), Border.NONE,
-                namespace);
-    }
-
-    /** The rights of a team that is not separate. Only a rule gives it a {@code closed} namespace. */
-    Rights ofNeighbour(Caller agent, Set<String> closed) {
-        List<Object> clients = List.of(agent.key(), EVERYONE);
-        var paths = new PathRights(lines.modeOfPaths(), joined(lines.paths, clients),
-                new Border(true, lines.paths.containsKey(OPENED), closed));
-        return new Rights(lines.modeOfNames(), joined(lines.names, clients), paths,
-                new Border(true, lines.names.containsKey(OPENED), closed), "");
+        return new Rights(Mode.ENFORCE, names, new PathRights(Mode.ENFORCE, paths), namespace);
     }
 }

@@ -1,5 +1,7 @@
 package dev.synod.node.tls;
 
+import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -27,11 +29,24 @@ final class AllowedAgents {
     private List<String> lines = List.of();
     private boolean isUnreadable;
 
-    /** Reads the file beside {@code authorities}. */
-    AllowedAgents(Path authorities) {
+    /**
+     * Reads the file beside {@code authorities}.
+     *
+     * @throws StartException if a team has no Synod namespace. Release 0.11.0 serves such a team, so its
+     *     upgrade must stop at the first member, and not cut the team off
+     */
+    AllowedAgents(Path authorities) throws StartException {
         file = authorities.resolveSibling(FILE);
         refresh();
         allowed = listed;
+        for (String line : lines) {
+            if (line.strip().split("\\s+", -1).length == 2) {
+                throw new StartException(ExitCode.CONFIGURATION, """
+                        the line "%s" of %s has no Synod namespace; add the one that the team uses as a \
+                        third column. With an operator, set spec.agents.allow[].synodNamespace"""
+                        .formatted(line, file));
+            }
+        }
     }
 
     /**

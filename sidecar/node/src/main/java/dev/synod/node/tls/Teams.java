@@ -8,37 +8,31 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Kubernetes namespaces whose agents a member accepts. A team that has its own Synod namespace is
- * <em>separate</em>.
+ * The Kubernetes namespaces whose agents a member accepts.
  *
- * @param agents the Synod namespace of each accepted certificate; empty for a team that is not separate
- * @param closed the Synod namespaces of separate teams that were removed
+ * @param agents the Synod namespace of each accepted certificate
  */
-public record Teams(Map<Agent, String> agents, Set<String> closed) {
+public record Teams(Map<Agent, String> agents) {
     /** No agent of another Kubernetes namespace is accepted. */
-    public static final Teams NONE = new Teams(Map.of(), Set.of());
+    public static final Teams NONE = new Teams(Map.of());
 
-    private static final String NOBODY = "-";
-    private static final Pattern LINE = Pattern.compile(
-            "([^\\s,]+)\\s+([^\\s,]+)(?:\\s+([A-Za-z0-9._-]{1,63}))?");
+    private static final Pattern LINE =
+            Pattern.compile("([^\\s,-][^\\s,]*)\\s+([^\\s,]+)\\s+([A-Za-z0-9._-]{1,63})");
 
     /** The Kubernetes namespace and the name in the certificate of an agent. */
     public record Agent(String namespace, String name) {}
 
-    /** Copies the collections. */
+    /** Copies the map. */
     public Teams {
         agents = Map.copyOf(agents);
-        closed = Set.copyOf(closed);
     }
 
     /**
-     * Reads lines {@code NAMESPACE NAME} and {@code NAMESPACE NAME SYNOD-NAMESPACE}. An invalid line admits
-     * nobody, and neither do lines that disagree about the Synod namespace of a team. The line
-     * {@code - - SYNOD-NAMESPACE} only closes that namespace.
+     * Reads lines {@code NAMESPACE NAME SYNOD-NAMESPACE}. An invalid line admits nobody, and neither do lines
+     * that disagree about the Synod namespace of a team.
      *
      * @param ignored receives the reason for each line that admits nobody
      */
@@ -46,37 +40,32 @@ public record Teams(Map<Agent, String> agents, Set<String> closed) {
         Map<Agent, String> agents = new HashMap<>();
         Map<String, String> byTeam = new HashMap<>();
         Set<String> disputed = new HashSet<>();
-        Set<String> closed = new HashSet<>();
         for (int i = 0; i < lines.size(); i++) {
             Matcher line = LINE.matcher(lines.get(i).strip());
-            boolean matches = line.matches();
-            if (matches && line.group(1).equals(NOBODY) && line.group(2).equals(NOBODY)
-                    && line.group(3) != null) {
-                closed.add(line.group(3));
-            } else if (matches && !line.group(1).equals(NOBODY)) {
+            if (line.matches()) {
                 String team = line.group(1);
-                String own = line.group(3) == null ? "" : line.group(3);
+                String own = line.group(3);
                 agents.put(new Agent(team, line.group(2)), own);
                 if (!byTeam.computeIfAbsent(team, _ -> own).equals(own) && disputed.add(team)) {
                     ignored.accept("the lines of %s disagree about its Synod namespace".formatted(team));
                 }
             } else if (!lines.get(i).isBlank()) {
                 ignored.accept("""
-                        line %s is invalid; allowed: NAMESPACE NAME, and optionally a Synod namespace of 1 \
+                        line %s is invalid; allowed: NAMESPACE NAME SYNOD-NAMESPACE, the last one with 1 \
                         to 63 characters of [A-Za-z0-9._-]""".formatted(i + 1));
             }
         }
         agents.keySet().removeIf(agent -> disputed.contains(agent.namespace()));
-        return new Teams(agents, closed);
+        return new Teams(agents);
     }
 
-    /** The Synod namespace of an agent; empty if its team is not separate, and null if it is not accepted. */
+    /** The Synod namespace of an agent; null if it is not accepted. */
     public @Nullable String synodNamespace(String namespace, String name) {
         return agents.get(new Agent(namespace, name));
     }
 
-    /** The Synod namespaces of all separate teams. */
+    /** The Synod namespaces that keep the teams separate. */
     public Set<String> separate() {
-        return agents.values().stream().filter(own -> !own.isEmpty()).collect(Collectors.toUnmodifiableSet());
+        return Set.copyOf(agents.values());
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TeamRightsTest {
     private static final Caller BILLING = agent("billing");
-    private static final Caller OLD = agent("old");
+    private static final Caller SHIPPING = agent("shipping");
     private static final String OPEN = "* * *\n* read,write path:/";
 
     @TempDir private Path folder;
@@ -33,7 +33,7 @@ final class TeamRightsTest {
     private Access access(String rules) throws Exception {
         Access access =
                 Access.of(null, null, rules.isEmpty() ? null : Files.writeString(folder.resolve("r"), rules));
-        access.admit(teams("billing billing bills", "shipping shipping ships", "old old"));
+        access.admit(teams("billing billing bills", "shipping shipping ships"));
         return access;
     }
 
@@ -45,7 +45,7 @@ final class TeamRightsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", OPEN, "mode names audit", "agent:other read default/"})
-    void aSeparateTeamHasItsNamespaceAndItsNodesAndNothingElse(String rules) throws Exception {
+    void aTeamHasItsNamespaceAndItsNodesAndNothingElse(String rules) throws Exception {
         Access access = access(rules);
         Rights rights = access.rightsOf(BILLING).enforced();
         PathRights paths = access.rightsOf(BILLING).paths().enforced();
@@ -60,63 +60,17 @@ final class TeamRightsTest {
                 .filteredOn(path -> paths.allow(Verb.READ, path)).containsExactly("/teams/bills/a");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", OPEN, "mode names audit"})
-    void aTeamWithoutItsOwnNamespaceKeepsEverythingButSeparateTeams(String rules) throws Exception {
-        Access access = access(rules);
-        PathRights paths = access.rightsOf(OLD).paths().enforced();
-
-        assertThat(List.of("bills", "bills2", "ships", "default"))
-                .filteredOn(namespace -> isServed(access, OLD, namespace))
-                .containsExactly("bills2", "default");
-        assertThat(access.rightsOf(OLD).enforced().allowsAll(Verb.READ)).isFalse();
-        assertThat(List.of("/teams/bills/a", "/teams/bills2", "/teams/ships", "/teams", "/", "/a"))
-                .filteredOn(path -> paths.allow(Verb.WRITE, path)).containsExactly("/teams/bills2", "/a");
-
-        access.admit(teams("old old", "billing billing"));
-        assertThat(access.rightsOf(OLD).enforced().allowsAll(Verb.ADMINISTER)).isTrue();
-        assertThat(access.rightsOf(OLD).paths().enforced().allowAll(Verb.WRITE)).isTrue();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", OPEN, "mode names audit"})
-    void theNamespaceOfARemovedTeamStaysClosedAndAdmitsNobody(String rules) throws Exception {
-        Access access = access(rules);
-        access.admit(teams("- - bills", "- - ships", "- -", "- a b", "old old"));
-        PathRights paths = access.rightsOf(OLD).paths().enforced();
-
-        assertThat(List.of("bills", "ships", "b", "default"))
-                .filteredOn(namespace -> isServed(access, OLD, namespace)).containsExactly("b", "default");
-        assertThat(List.of("/teams/bills/a", "/teams", "/a"))
-                .filteredOn(path -> paths.allow(Verb.READ, path)).containsExactly("/a");
-        assertThat(access.rightsOf(OLD).enforced().allowsAll(Verb.READ)).isFalse();
-        assertThat(access.teams().agents().keySet()).containsExactly(new Teams.Agent("old", "old"));
-        assertThat(access.teams().separate()).isEmpty();
-
-        access.admit(teams("- - bills", "billing billing bills"));
-        assertThat(isServed(access, BILLING, "bills")).isTrue();
-    }
-
     @Test
     void rulesCrossTheBorderAndARefusalSaysHowToNameWhatTheyShare() throws Exception {
-        Access access = access("agent:old read bills/\n* read common/");
+        Access access = access("agent:shipping read bills/\n* read common/");
 
-        assertThat(isServed(access, OLD, "bills")).isTrue();
-        assertThat(isServed(access, OLD, "default")).isFalse();
+        assertThat(isServed(access, SHIPPING, "bills")).isTrue();
+        assertThat(isServed(access, SHIPPING, "default")).isFalse();
         assertThat(isServed(access, BILLING, "common")).isTrue();
         assertThat(access.denial(BILLING, Verb.READ, "default", "stock"))
                 .contains("may read bills/ and common/", "own Synod namespace is bills", "@common/NAME");
         assertThat(access.denial(BILLING, Verb.ADMINISTER, "bills", "stock")).contains("may not administer")
                 .doesNotContain("SYNOD_NAMESPACE");
-    }
-
-    @Test
-    void aSeparateTeamInTheNamespaceDefaultSharesIt() throws Exception {
-        Access access = access("");
-        access.admit(teams("billing billing default", "old old"));
-
-        assertThat(isServed(access, OLD, "default")).isTrue();
-        assertThat(isServed(access, BILLING, "other")).isFalse();
     }
 
     @Test
@@ -129,7 +83,7 @@ final class TeamRightsTest {
         access.admit(teams("billing billing new"));
         assertThat(changes).hasValue(1);
         assertThat(access.rightsOf(BILLING).prefixes(Verb.READ)).containsExactly("new/");
-        assertThat(access.rightsOf(OLD)).isSameAs(Rights.NONE);
+        assertThat(access.rightsOf(SHIPPING)).isSameAs(Rights.NONE);
 
         Access ruled = access("* read common/");
         assertThat(isServed(ruled, BILLING, "common")).isTrue();
@@ -141,10 +95,10 @@ final class TeamRightsTest {
     @Test
     void invalidAndContradictingLinesAdmitNobody() {
         List<String> reasons = new ArrayList<>();
-        Teams teams = Teams.parse(List.of("a", "b b b/c", "c c c c", "d d *", "e e e", "e e", "", " f f f "),
-                reasons::add);
+        Teams teams = Teams.parse(List.of("a", "b b b/c", "c c c c", "d d *", "e e e", "e e x", "", " f f f ",
+                "g g", "- - h"), reasons::add);
 
         assertThat(teams.agents().keySet()).containsExactly(new Teams.Agent("f", "f"));
-        assertThat(reasons).hasSize(5);
+        assertThat(reasons).hasSize(7);
     }
 }

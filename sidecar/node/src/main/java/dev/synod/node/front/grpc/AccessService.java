@@ -39,10 +39,9 @@ final class AccessService extends AccessServiceGrpc.AccessServiceImplBase {
         Rights rights = access.rightsOf(caller);
         var response = WhoAmIResponse.newBuilder().setClient(caller.name()).setProof(proof(caller))
                 .setUnrestricted(isUnrestricted(caller)).setMode(shown(rights.mode()))
-                .addAllRights(shown(rights::prefixes)).setAllButTeams(rights.enforced().allowAllButTeams());
+                .addAllRights(shown(rights::prefixes));
         if (access.servesPaths()) {
-            response.setPathMode(shown(rights.paths().mode())).addAllPathRights(shown(rights.paths()::paths))
-                    .setAllPathsButTeams(rights.paths().enforced().allowAllButTeams());
+            response.setPathMode(shown(rights.paths().mode())).addAllPathRights(shown(rights.paths()::paths));
         }
         calls.answer(out, fields -> CompletableFuture.completedFuture(response.build()));
     }

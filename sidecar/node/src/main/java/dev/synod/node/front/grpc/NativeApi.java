@@ -47,7 +47,7 @@ public final class NativeApi implements ServedApi {
         this.attachments = new AttachedSessions(coordinator, calls, common, eventLoop);
         Backlog backlog = common.backlog();
         List<ServerServiceDefinition> all = new ArrayList<>(common.services());
-        all.add(new SessionService(coordinator, calls, attachments, backlog, common.access()).bindService());
+        all.add(new SessionService(coordinator, calls, attachments, backlog).bindService());
         all.add(new LockService(coordinator, calls, backlog).bindService());
         all.add(new ElectionService(coordinator, calls, backlog).bindService());
         all.add(RecordCheck.around(

@@ -130,16 +130,13 @@ final class OverviewService extends OverviewServiceGrpc.OverviewServiceImplBase 
     /** The prefixes of the names that the client asks for and may read, sorted and disjoint. */
     private static List<String> scope(StateMachine state, Rights rights, String prefix,
             boolean mayOmitNamespace) {
-        List<String> existing = state.namespaceNames();
-        List<String> readable = rights.prefixes(Verb.READ, rights.allowAllButTeams()
-                ? Stream.concat(existing.stream(), Stream.of(Namespace.DEFAULT.name()))
-                : Stream.empty());
+        List<String> readable = rights.prefixes(Verb.READ);
         List<String> scope = within(readable, prefix).toList();
         if (!mayOmitNamespace || prefix.isEmpty()) {
             return scope;
         }
         // Only readable namespaces count, or the scope would show which others exist.
-        List<String> namespaces = existing.stream().map(name -> name + '/')
+        List<String> namespaces = state.namespaceNames().stream().map(name -> name + '/')
                 .filter(namespace -> within(readable, namespace).findAny().isPresent()).toList();
         return within(namespaces, prefix).findAny().isPresent()
                 ? scope

@@ -21,7 +21,6 @@ import dev.synod.coordination.v1.TrimSessionResponse;
 import dev.synod.member.Answer;
 import dev.synod.member.Consistency;
 import dev.synod.member.Failure;
-import dev.synod.node.access.Access;
 import dev.synod.node.access.Caller;
 import dev.synod.node.core.Coordinator;
 import dev.synod.node.rpc.Backlog;
@@ -54,16 +53,13 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private final UnaryCalls calls;
     private final AttachedSessions attachments;
     private final Backlog backlog;
-    private final Access access;
     private final Secrets secrets = new Secrets();
 
-    SessionService(Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments, Backlog backlog,
-            Access access) {
+    SessionService(Coordinator coordinator, UnaryCalls calls, AttachedSessions attachments, Backlog backlog) {
         this.coordinator = coordinator;
         this.calls = calls;
         this.attachments = attachments;
         this.backlog = backlog;
-        this.access = access;
     }
 
     @Override
@@ -90,8 +86,8 @@ final class SessionService extends SessionServiceGrpc.SessionServiceImplBase {
     private List<Label> labels(RequestFields fields, CreateSessionRequest request) {
         Caller peer = fields.keyFilter().connection().peer();
         if (request.getLabelsCount() == Limits.LABELS_MAX
-                && !request.containsLabels(Label.KUBERNETES_NAMESPACE) && access.isSeparate(peer)) {
-            fields.invalid("labels", "are %s; allowed for a separate team: at most %s, because Synod adds %s"
+                && !request.containsLabels(Label.KUBERNETES_NAMESPACE) && !peer.namespace().isEmpty()) {
+            fields.invalid("labels", "are %s; allowed for a team: at most %s, because Synod adds %s"
                     .formatted(Limits.LABELS_MAX, Limits.LABELS_MAX - 1, Label.KUBERNETES_NAMESPACE));
         }
         return peer.sessionLabels(fields.labels(request.getLabelsMap()));

@@ -13,7 +13,6 @@ import dev.synod.job.Run;
 import dev.synod.member.Handovers;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.Caller;
-import dev.synod.node.access.Mode;
 import dev.synod.node.access.Proof;
 import dev.synod.node.access.Verb;
 import dev.synod.state.Limits;
@@ -100,7 +99,6 @@ final class TroubleFindings {
         return access.teams().agents().keySet().stream().filter(agent -> agent.namespace().equals(team))
                 .map(agent -> "agent:" + agent.name())
                 .map(name -> access.rightsOf(new Caller(name, Proof.CERTIFICATE, name, team)))
-                .map(rights -> rights.mode() == Mode.AUDIT ? rights.enforced() : rights)
                 .anyMatch(rights -> rights.allow(Verb.HOLD, namespace.name(), namespace.shown(job)));
     }
 

@@ -59,8 +59,6 @@ final class PathCheck {
     private final Access access;
     private final AuditLog audit;
     private Caller caller;
-    /** Whether the client has asked for a recursive watch of the root. */
-    private boolean watchesAll;
 
     /** @param caller the agent of the client, or {@link Caller#ANONYMOUS} on loopback */
     PathCheck(Access access, AuditLog audit, Caller caller) {
@@ -90,12 +88,6 @@ final class PathCheck {
     }
 
     Checked check(TreeRequest request) {
-        watchesAll |= switch (request) {
-            case TreeRequest.AddWatch r ->
-                    r.kind() == TreeRequest.Watch.RECURSIVE && r.path().equals(Paths.ROOT);
-            case TreeRequest.SetWatches r -> r.recursive().contains(Paths.ROOT);
-            default -> false;
-        };
         PathRights rights = rights();
         Checked checked = check(rights.enforced(), request);
         if (rights.mode() == Mode.AUDIT) {
@@ -140,16 +132,9 @@ final class PathCheck {
                 : maySee(rights, notified.path());
     }
 
-    /**
-     * What the watch behind a refused notification lacks; null if that watch is allowed. Only the root can be
-     * readable without all nodes below it, which are those of separate teams.
-     */
-    @Nullable
+    /** What the watch behind a refused notification lacks. */
     Lack lack(TreeOutput.Notified refused) {
-        return watchesAll && refused.change() != TreeOutput.Change.CHILDREN
-                && mayRead(rights().enforced(), Paths.ROOT)
-                        ? null
-                        : lack("notification", refused.path(), rights -> mayHear(rights, refused));
+        return lack("notification", refused.path(), rights -> mayHear(rights, refused));
     }
 
     /** What the ephemeral nodes and the watches of a session lack; null if the client may keep them all. */

@@ -330,10 +330,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<ByteBuf> imp
 
     /** A watch that is not allowed must not miss a change unnoticed, because its right may still come. */
     private void drop(TreeOutput.Notified refused) {
-        PathCheck.Lack lack = check.lack(refused);
-        if (lack != null && session.survives(lack)) {
+        if (session.survives(check.lack(refused))) {
             close("the access rules of this member do not allow one of its watches yet");
-        } else if (lack != null) {
+        } else {
             revoke();
         }
     }

@@ -3,19 +3,14 @@ package dev.synod.node.front.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.synod.member.tree.TreeOutput;
-import dev.synod.member.tree.TreeRequest;
 import dev.synod.node.InMemoryCoordinator;
 import dev.synod.node.access.Access;
 import dev.synod.node.access.AuditLines;
 import dev.synod.node.access.Caller;
-import dev.synod.node.access.Proof;
 import dev.synod.node.access.RuleLag;
-import dev.synod.node.tls.Teams;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +54,7 @@ final class SessionCheckTest {
         session.begin(SESSION, isResumed);
         assertThat(session.survivesRequest(false)).isTrue();
         assertThat(check.accepts(changeOf(path))).isFalse();
-        return session.survives(Objects.requireNonNull(check.lack(changeOf(path))));
+        return session.survives(check.lack(changeOf(path)));
     }
 
     @Test
@@ -103,23 +98,5 @@ final class SessionCheckTest {
     @Test
     void aNewSessionDoesNotWait() {
         assertThat(survives(false, "/a")).isFalse();
-    }
-
-    @Test
-    void aWatchOfAllNodesOnlySkipsThoseOfSeparateTeams() throws Exception {
-        allow("* read,write path:/");
-        access.admit(Teams.parse(List.of("billing billing billing", "old old"), _ -> {}));
-        TreeOutput.Notified secret = changeOf("/teams/billing/a");
-        for (TreeRequest watch : List.of(new TreeRequest.AddWatch("/", TreeRequest.Watch.RECURSIVE),
-                new TreeRequest.SetWatches(0, List.of(), List.of(), List.of(), List.of(), List.of("/")))) {
-            PathCheck check = checkOf(new Caller("agent:old", Proof.CERTIFICATE, "agent:old", "old"));
-            assertThat(check.lack(secret)).isNotNull();
-
-            assertThat(check.check(watch).request()).isSameAs(watch);
-
-            assertThat(check.accepts(secret)).isFalse();
-            assertThat(check.lack(secret)).isNull();
-        }
-        assertThat(lines.all()).isEmpty();
     }
 }
