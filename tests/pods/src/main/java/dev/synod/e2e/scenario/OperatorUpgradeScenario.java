@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.synod.crd.Annotations;
+import dev.synod.crd.Labels;
 import dev.synod.e2e.judge.History.Grant;
 import dev.synod.e2e.judge.Moment;
 import dev.synod.e2e.kubernetes.ClusterUnderTest;
@@ -15,10 +16,12 @@ import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
 import dev.synod.e2e.kubernetes.Workloads;
+import io.fabric8.kubernetes.api.model.Container;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -29,8 +32,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Upgrades a whole installation of the previous release under load: chart, members, and then agents. Its two
- * teams share their names, until the steps of the changelog separate them. Then a third team joins. Each test
- * continues where the previous one ended.
+ * teams share their names and a port is open, which holds back the members. Then one team moves, and a third
+ * one joins. Each test continues where the previous one ended.
  */
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -38,8 +41,32 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     private static final String AGENT_IMAGES =
             "kubectl -n billing get pods -o jsonpath={.items[*].spec.initContainers[*].image}";
     private static final Duration PATIENCE = Duration.ofMinutes(4);
-    private static final String NAMES_SHARED =
-            " -o jsonpath='{.status.conditions[?(@.type==\"NamesShared\")].status}'";
+    private static final String KUBECTL = "kubectl -n platform ";
+    private static final String OPEN_RULE = "{clients: [\"*\"], verbs: [\"*\"], namespace: \"*\"}";
+
+    /** The record of release 0.11.0 for two teams without a Synod namespace. */
+    private static final String SHARING_TEAMS = """
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {name: shared-synod-teams, labels: {%s: shared}}
+            data: {teams: "billing\\nshipping\\n"}
+            """.formatted(Labels.TEAMS_OF);
+
+    /** Its rules for a cluster whose names are open, although ZooKeeper's port has rules. */
+    private static final String OPEN_NAMES = """
+            data: {rules: "# Written from spec.access\\n* * *\\nmode paths enforce\\napplication * path:/\\n"}
+            """;
+
+    /** A cluster with a team and with rules, which nothing holds back. */
+    private static final String ORDINARY = """
+            apiVersion: synod.dev/v1alpha1
+            kind: CoordinationCluster
+            metadata: {name: ordinary}
+            spec:
+              voters: {replicas: 1}
+              agents: {allow: [{namespace: billing}]}
+              access: {zookeeper: {}}
+            """;
 
     private final ReadmeManifests readme = new ReadmeManifests();
 
@@ -63,91 +90,128 @@ final class OperatorUpgradeScenario extends InstalledScenario {
 
     @Test
     @Order(1)
-    void operatorMembersAndAgentsAreUpgradedAndAHolderKeepsItsLock() {
-        String chart = System.getProperty("synod.e2e.previousChart", "");
-        assumeThat(chart).as("the chart of the previous release").isNotEmpty();
-        String previous = Stage.previousSidecarImage();
+    void theNewOperatorHoldsBackOnlyMembersWithSharingTeamsOrAnOpenPortAndChangesNoPod() {
+        installThePreviousRelease();
         ClusterUnderTest cluster = shared();
-        type(INSTALL.replace("charts/synod", "'" + chart + "'")
-                + " --set image.tag=previous --set sidecar.image.tag=previous");
-        createCluster("{namespace: billing}, {namespace: shipping}", "");
-        List.of("billing", "shipping").forEach(this::bind);
-        Team shipping = team("shipping");
-        shipping.kubectl(withInput(Nginx.CREATE, ReadmeManifests.SERVER));
-        shipping.apply(Team.withFrequentJob(readme.shop()));
-        cluster.applyWorkload("billing", Workloads.keepers(1, "shared", ""));
         Grant held = cluster.awaitKeeperAfter(0);
-        assertThat(type(AGENT_IMAGES)).isEqualTo(previous);
-        shipping.awaitEachPlannedTime();
-        shipping.synodctl("kv put shipping/rate 19");
+        team("shipping").awaitEachPlannedTime();
+        team("shipping").synodctl("kv put shipping/rate 19");
         Map<String, String> pods = cluster.podUids();
-        Map<String, String> members = cluster.memberIds();
         measureFromHere();
+        Moment before = Moment.now();
 
         type(INSTALL);
         type("kubectl -n synod-system wait --for=delete pod --timeout=3m -l app.kubernetes.io/version!="
                 + Stage.sidecarImage().replaceFirst(".*:", ""));
-        for (String paused : List.of("true", "false")) { // only an active operator reports this
-            cluster.annotate(Annotations.PAUSED, paused.equals("true") ? paused : null);
-            type("""
-                    kubectl -n platform wait coordinationcluster/shared --timeout=3m \
-                    --for=condition=ReconciliationPaused=%s""".formatted(paused));
+        for (String name : List.of("shared", "ordinary")) {
+            patch("coordinationcluster " + name, "spec: {image: '%s'}\n".formatted(Stage.sidecarImage()));
         }
-        cluster.awaitReady(3, previous);
-        assertThat(cluster.podUids()).as("the pods under the new operator").isEqualTo(pods);
-        assertThat(run(withInput("kubectl -n shipping apply --dry-run=server -f -",
-                readme.shopThatChecksItsSecret())).err()).contains("does not send the header Synod-Secret");
 
-        cluster.patch("{\"spec\":{\"image\":\"" + Stage.sidecarImage() + "\"}}");
+        awaitCondition("Ready", "UpgradeHeld", "own: billing, shipping.", OPEN_RULE);
+        type(KUBECTL + """
+                wait coordinationcluster/ordinary --timeout=4m \
+                --for=jsonpath='{.status.members[0].version}'=%s"""
+                .formatted(Stage.sidecarImage().replaceFirst(".*:", "")));
+        type(KUBECTL + "delete coordinationcluster ordinary");
+        assertThat(cluster.podUids()).as("the pods under the new operator").isEqualTo(pods);
+        team("shipping").kubectl("rollout restart deployment/shop");
+        team("shipping").awaitEachPlannedTime();
+        assertThat(team("shipping").shop().getSpec().getInitContainers()).extracting(Container::getImage)
+                .containsExactly(Stage.previousSidecarImage());
+        assertThat(team("shipping").synodctl("lock show " + Workloads.KEPT)).contains(held.pod());
+        assertUndisturbed(held, before);
+    }
+
+    /** Writes the objects as that release has stored them, and lets its operator confirm both states. */
+    private void installThePreviousRelease() {
+        String chart = System.getProperty("synod.e2e.previousChart", "");
+        assumeThat(chart).as("the chart of the previous release").isNotEmpty();
+        type(INSTALL.replace("charts/synod", "'" + chart + "'")
+                + " --set image.tag=previous --set sidecar.image.tag=previous");
+        type("kubectl create namespace platform");
+        type(withInput(KUBECTL + "apply -f -", SHARING_TEAMS + "---\n" + ORDINARY));
+        shared().create(3, """
+                agents: {allow: [{namespace: billing}, {namespace: shipping}]}
+                access: {rules: [%s], zookeeper: {}}""".formatted(OPEN_RULE));
+        shared().awaitReady(3);
+
+        shared().annotate(Annotations.PAUSED, "true");
+        awaitCondition("ReconciliationPaused", "Paused");
+        patch("configmap shared-access", OPEN_NAMES);
+        patch("coordinationcluster shared", "spec: {access: {rules: null}}\n");
+        shared().annotate(Annotations.PAUSED, null);
+        awaitCondition("AccessEnforced", "PortKeptOpen");
+        awaitCondition("NamesShared", "NoOwnNamespace", "billing, shipping");
+
+        List.of("billing", "shipping").forEach(this::bind);
+        team("shipping").kubectl(withInput(Nginx.CREATE, ReadmeManifests.SERVER));
+        team("shipping").apply(Team.withFrequentJob(readme.shop()));
+        shared().applyWorkload("billing", Workloads.keepers(1, "shared", ""));
+    }
+
+    private void patch(String object, String yaml) {
+        type(withInput(KUBECTL + "patch " + object + " --type=merge --patch-file=/dev/stdin", yaml));
+    }
+
+    private void awaitCondition(String type, String reason, String... texts) {
+        Waiting.until(type + " to have the reason " + reason, PATIENCE, () -> {
+            String why = shared().why(type);
+            return why.startsWith(reason + ": ") && Stream.of(texts).allMatch(why::contains);
+        }, () -> shared().why(type));
+    }
+
+    @Test
+    @Order(2)
+    void withTheFieldsOfThePageMembersAndAgentsAreUpgradedAndAHolderKeepsItsLock() {
+        ClusterUnderTest cluster = shared();
+        Grant held = cluster.history().lastGrant(Workloads.KEPT).orElseThrow();
+        Map<String, String> members = cluster.memberIds();
+        String keep = new Page(Terminal.TREE.resolve("docs/operate/upgrade.md"))
+                .scriptsUnder("## A held upgrade").getFirst();
+
+        List.of("billing", "shipping").forEach(team -> type("set -e\n" + keep.replace("billing", team)));
+        awaitCondition("Ready", "UpgradeHeld", "because keys, locks and elections are open");
+        assertThat(cluster.status().separateTeams())
+                .isEqualTo(Map.of("billing", "default", "shipping", "default"));
+        patch("coordinationcluster shared", "spec: {access: {rules: [%s]}}\n".formatted(OPEN_RULE));
+
         figure("upgrade of the members", cluster.awaitReady(3, Stage.sidecarImage()));
         cluster.awaitOperations("keeper", Moment.now());
         assertThat(cluster.memberIds()).isEqualTo(members);
         assertThat(cluster.history().lastGrant(Workloads.KEPT)).as("the holder behind the old agent")
                 .contains(held);
-        assertThat(type("kubectl -n platform exec shared-0 -c synod -- synodctl lock show " + Workloads.KEPT))
-                .contains(held.pod());
-        assertThat(shipping.synodctl("lock show " + Workloads.KEPT)).contains(held.pod());
-        shipping.awaitEachPlannedTime();
+        assertThat(team("shipping").synodctl("lock show " + Workloads.KEPT)).contains(held.pod());
+        team("shipping").awaitEachPlannedTime();
+        assertThat(type(AGENT_IMAGES)).isEqualTo(Stage.previousSidecarImage());
 
         type("kubectl -n billing rollout restart deployment/keeper");
         assertThat(cluster.awaitKeeperAfter(held.token()).pod()).isNotEqualTo(held.pod());
         assertThat(type(AGENT_IMAGES)).contains(Stage.sidecarImage());
         assertThat(team("billing").kubectl("exec deploy/keeper -c synod -- synodctl kv get shipping/rate"))
                 .as("a shared value behind a new agent").startsWith("19");
-        awaitNamesShared("True");
+        assertThat(type("kubectl get coordinationclusters,coordinationbindings -A -o yaml"))
+                .doesNotContain("NamesShared", "PortKeptOpen");
         judge(cluster);
         assertNoFaultOfTheOperator();
     }
 
-    private void awaitNamesShared(String status) {
-        for (String object : List.of("platform coordinationcluster", "billing coordinationbinding",
-                "shipping coordinationbinding")) {
-            String line = "kubectl get -n " + object + "/shared" + NAMES_SHARED;
-            Waiting.until("NamesShared '%s' in %s".formatted(status, object), PATIENCE,
-                    () -> type(line).equals(status), shared()::described);
-        }
-    }
-
-    /** Billing keeps the Synod namespace that it uses, and shipping moves to a new one. */
     @Test
-    @Order(2)
-    void theStepsOfTheChangelogSeparateTheTeamsAndAHolderKeepsItsLock() {
+    @Order(3)
+    void theStepsOfThePageMoveATeamWithItsValuesAndAnotherOneKeepsItsLock() {
         Grant held = shared().history().lastGrant(Workloads.KEPT).orElseThrow();
         Map<String, String> members = shared().podUids();
         Moment before = Moment.now();
-        List<String> steps = new Page(Terminal.TREE.resolve("CHANGELOG.md"))
-                .scriptsUnder("### Separate the teams of 0.10");
+        List<String> steps = new Page(Terminal.TREE.resolve("docs/operate/many-teams.md"))
+                .scriptsUnder("## Change the Synod namespace of a team");
         assertThat(steps).hasSize(5);
 
         String move = String.join("\n", steps).replace("billing", "shipping").replace(" '' ", " shipping/ ");
         assertThat(type("set -e\nexec 2>&1\n" + move)).doesNotContain("NOT COPIED");
-        type("set -e\n" + steps.get(1).replace("to=billing", "to=default"));
 
-        awaitNamesShared("");
         Team shipping = team("shipping");
         shipping.kubectl("rollout status deployment/shop --timeout=4m");
-        assertThat(shipping.synodctl("kv get shipping/rate")).startsWith("19");
         shipping.awaitDenial("lock show @default/" + Workloads.KEPT);
+        assertThat(shipping.synodctl("kv get shipping/rate")).startsWith("19");
         assertUndisturbed(held, before);
         assertThat(shared().podUids()).isEqualTo(members);
     }
@@ -161,7 +225,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(3)
+    @Order(4)
     void aNewTeamRestartsNoMemberAndTheJobOfTheReadmeRunsInEachTeamOnlyForItsAgent() {
         Map<String, String> members = shared().podUids();
         type("""
@@ -189,7 +253,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     @Tag(LONG)
     void theOtherManifestsOfTheReadmeWorkInAllTeamsAtOnce() {
         List.of("billing", "staging")
@@ -211,7 +275,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     @Tag(LONG)
     void aTeamFillsItsShareFloodsItsAgentAndTriesEverythingAndTheOthersNoticeNothing() {
         List<Team> others = List.of(team("billing"), team("shipping"));
@@ -236,7 +300,7 @@ final class OperatorUpgradeScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     @Tag(LONG)
     void theAdministratorOfOneNamespaceLearnsThatItsJobFails() {
         Team shipping = team("shipping");
