@@ -77,15 +77,12 @@
         <!-- The Prometheus client that this version of Micrometer is built for. -->
         <version.prometheus>1.10.0</version.prometheus>
         <!-- RPC on HTTP/2 and Netty: client and server of every API, transport between members. -->
-        <!-- Version 1.86 needs Netty 4.2, so the client would fail with the Netty of Spring Boot 3.5. -->
-        <version.grpc>1.85.1</version.grpc>
-        <!-- Its code generator: the newest one published; code of an older generator runs on a newer library. -->
-        <version.grpc.generator>1.85.1</version.grpc.generator>
+        <version.grpc>1.86.0</version.grpc>
         <!-- Protobuf; grpc-java alone would bring version 3.25, whose support ends. -->
         <version.protobuf>4.37.1</version.protobuf>
-        <!-- Its code generator. Generated code refuses an older library, and the BOMs of applications choose the library:
-             this is the version in that of Micronaut 4. -->
-        <version.protobuf.generator>3.25.8</version.protobuf.generator>
+        <!-- Its code generator. Generated code refuses an older library, and applications choose the library: this is the
+             version that grpc-java still brings. -->
+        <version.protobuf.generator>3.25.9</version.protobuf.generator>
         <!-- Sockets, HTTP and TLS; its BOM also chooses netty-tcnative, and replaces the older Netty of grpc-netty. -->
         <version.netty>4.2.22.Final</version.netty>
         <!-- Annotations that gRPC, Guava and Gson bring in three versions; nothing of it is needed at run time. -->
@@ -102,12 +99,13 @@
         <!-- S3 and the identities of pods, only for synod-backup. -->
         <version.awssdk>2.61.10</version.awssdk>
 
-        <!-- Kubernetes' types and its client, for the operator. The operator's framework is bound to this release:
-             one version of everything of fabric8, which the enforcer checks. -->
-        <version.fabric8>7.5.2</version.fabric8>
-        <!-- Watches, queues and retries of the operator; the newest that fits that release. -->
-        <version.josdk>5.2.3</version.josdk>
-        <!-- JSON and YAML of Kubernetes' types; newer than what fabric8 brings, which has known vulnerabilities. -->
+        <!-- Kubernetes' types and its client, for the operator. The operator's framework is built for version 7, and has
+             no release for 8. All modules of fabric8 have one version, which the enforcer checks. CI cannot get the
+             generator of CRDs in version 7.9.1. -->
+        <version.fabric8>7.9.0</version.fabric8>
+        <!-- Watches, queues and retries of the operator. -->
+        <version.josdk>5.5.0</version.josdk>
+        <!-- JSON and YAML of Kubernetes' types. fabric8 7 needs version 2, and brings one with known vulnerabilities. -->
         <version.jackson>2.23.1</version.jackson>
         <!-- Evaluates the rules of the CRD in its tests, as the API server does; the newest whose parts are all published. -->
         <version.cel>0.15.0</version.cel>
@@ -115,21 +113,20 @@
         <!-- Makes X.509 certificates, which the JDK can only read; the operator's authority. -->
         <version.bouncycastle>1.87</version.bouncycastle>
 
-        <!-- Locks for scheduled jobs, which clients/shedlock provides. -->
+        <!-- Locks for scheduled jobs, which clients/shedlock provides; the newest of which CI can get shedlock-spring. -->
         <version.shedlock>7.12.0</version.shedlock>
         <!-- The tests that ShedLock has for its providers; the last version that is published. -->
         <version.shedlock.tests>6.6.1</version.shedlock.tests>
-        <!-- The starter is compiled against the oldest Spring Boot that it supports, and the versions that this one chooses. -->
-        <version.spring.boot3>3.5.16</version.spring.boot3>
-        <version.spring>6.2.19</version.spring>
-        <version.spring.integration>6.5.10</version.spring.integration>
+        <!-- The starter is compiled against this Spring Boot, and the versions that it chooses. -->
+        <version.spring.boot>4.2.1</version.spring.boot>
+        <version.spring>7.1.1</version.spring>
+        <version.spring.integration>7.2.1</version.spring.integration>
         <!-- Further BOMs under which the Java libraries are tested. -->
-        <version.spring.boot4>4.2.1</version.spring.boot4>
-        <version.quarkus>3.40.2.1</version.quarkus>
-        <version.micronaut>4.10.21</version.micronaut>
+        <version.quarkus>4.0.2.1</version.quarkus>
+        <version.micronaut>5.2.11</version.micronaut>
 
         <!-- The systems and tools of the benchmark. The version of etcd is in bench/{etcd,load}/go.mod. -->
-        <version.zookeeper>3.9.5</version.zookeeper>
+        <version.zookeeper>3.10.0</version.zookeeper>
         <version.curator>5.9.0</version.curator>
         <version.hdrhistogram>2.2.2</version.hdrhistogram>
         <version.jmh>1.37</version.jmh>
@@ -152,8 +149,8 @@
         <!-- Build plugins. -->
         <!-- Refuses two versions of one library, and an unsuitable Maven. -->
         <version.plugin.enforcer>3.8.0</version.plugin.enforcer>
-        <!-- Protos to Java. Version 5.1 does not start in the Maven of Debian 13. -->
-        <version.plugin.protobuf>3.10.3</version.plugin.protobuf>
+        <!-- Protos to Java. -->
+        <version.plugin.protobuf>5.1.14</version.plugin.protobuf>
         <!-- Standard life cycle, pinned so that every machine runs the same build. -->
         <version.plugin.clean>3.5.0</version.plugin.clean>
         <version.plugin.resources>3.5.0</version.plugin.resources>
@@ -560,15 +557,15 @@
                     <artifactId>protobuf-maven-plugin</artifactId>
                     <version>${version.plugin.protobuf}</version>
                     <configuration>
-                        <protocVersion>${version.protobuf.generator}</protocVersion>
-                        <binaryMavenPlugins>
-                            <binaryMavenPlugin>
+                        <protoc>${version.protobuf.generator}</protoc>
+                        <plugins>
+                            <plugin kind="binary-maven">
                                 <groupId>io.grpc</groupId>
                                 <artifactId>protoc-gen-grpc-java</artifactId>
-                                <version>${version.grpc.generator}</version>
+                                <version>${version.grpc}</version>
                                 <options>@generated=omit</options>
-                            </binaryMavenPlugin>
-                        </binaryMavenPlugins>
+                            </plugin>
+                        </plugins>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -667,8 +664,8 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <!-- The Dockerfile builds with the Maven of Debian 13. -->
-                                    <version>[3.9.9,)</version>
+                                    <version>[3.10.0,)</version>
+                                    <message>The build needs Maven 3.10 or later. Install it with: sudo .mvn/install-maven</message>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
                                     <version>[${java.release},)</version>

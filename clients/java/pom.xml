@@ -71,16 +71,4 @@
             <scope>test</scope>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <testRelease>${java.release.application}</testRelease>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

@@ -11,7 +11,7 @@
 
     <artifactId>synod-spring-boot-starter</artifactId>
     <name>Synod starter for Spring Boot</name>
-    <description>Locks for scheduled jobs, a LockRegistry, leader events, health and metrics for Spring Boot 3.5 and 4.</description>
+    <description>Locks for scheduled jobs, a LockRegistry, leader events, health and metrics for Spring Boot 4.</description>
 
     <properties>
         <tests.mode>concurrent</tests.mode>
@@ -19,11 +19,11 @@
 
     <dependencyManagement>
         <dependencies>
-            <!-- Spring and micrometer-core bring different versions. -->
+            <!-- ShedLock brings an older version than Spring Boot. -->
             <dependency>
-                <groupId>io.micrometer</groupId>
-                <artifactId>micrometer-observation</artifactId>
-                <version>${version.micrometer}</version>
+                <groupId>org.springframework</groupId>
+                <artifactId>spring-context</artifactId>
+                <version>${version.spring}</version>
             </dependency>
         </dependencies>
     </dependencyManagement>
@@ -37,7 +37,7 @@
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter</artifactId>
-            <version>${version.spring.boot3}</version>
+            <version>${version.spring.boot}</version>
         </dependency>
         <!-- @SchedulerLock. An application can exclude both. -->
         <dependency>
@@ -45,17 +45,10 @@
             <artifactId>synod-shedlock</artifactId>
             <version>${project.version}</version>
         </dependency>
-        <!-- Without its Spring 7, to which Gradle would upgrade an application of Spring Boot 3.5. -->
         <dependency>
             <groupId>net.javacrumbs.shedlock</groupId>
             <artifactId>shedlock-spring</artifactId>
             <version>${version.shedlock}</version>
-            <exclusions>
-                <exclusion>
-                    <groupId>org.springframework</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
         <!-- LockRegistry and the leader events. An application can exclude it. -->
         <dependency>
@@ -63,30 +56,12 @@
             <artifactId>spring-integration-core</artifactId>
             <version>${version.spring.integration}</version>
         </dependency>
-        <!-- Health in Spring Boot 3.5 and in 4, with the annotations of their types, and gauges: if the application has them. -->
-        <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-actuator</artifactId>
-            <version>${version.spring.boot3}</version>
-            <optional>true</optional>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
+        <!-- Health, with the annotations of its types, and gauges: if the application has them. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-health</artifactId>
-            <version>${version.spring.boot4}</version>
+            <version>${version.spring.boot}</version>
             <optional>true</optional>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
@@ -134,8 +109,6 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- These tests run with Spring Boot 3.5. tests/clients/run runs the jar with both versions. -->
-                    <classpathDependencyExcludes>org.springframework.boot:spring-boot-health</classpathDependencyExcludes>
                     <systemPropertyVariables>
                         <!-- Applications that start at the same time would reset the logging of each other. -->
                         <org.springframework.boot.logging.LoggingSystem>none</org.springframework.boot.logging.LoggingSystem>

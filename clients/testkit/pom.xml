@@ -13,11 +13,6 @@
     <name>Synod testkit</name>
     <description>Real members in the JVM of an application's tests, and a JUnit extension that runs them.</description>
 
-    <properties>
-        <!-- It runs members, so it needs their version of Java. -->
-        <java.release.application>${java.release}</java.release.application>
-    </properties>
-
     <dependencies>
         <!-- What runs. -->
         <dependency>

@@ -2,7 +2,7 @@
 # shellcheck disable=SC2154 # here, tree, work, release and version come from deploy/rehearsal/run
 # The new projects of the rehearsal. Each installs a client by its name, and takes a lock at a member of the release.
 
-old_grpc=1.68.1 old_netty=4.1.110.Final old_protobuf=3.25.8 new_protobuf=4.37.1
+old_grpc=1.68.1 old_netty=4.1.110.Final old_protobuf=3.25.9 new_protobuf=4.37.1
 
 # example LANGUAGE PAGE: prints the first block of this language.
 example() { awk -v fence='```'"$1" 'inside && /^ *```$/ {exit} inside; $1 == fence {inside = 1}' "$2"; }

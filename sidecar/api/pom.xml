@@ -87,7 +87,7 @@
                         </goals>
                         <configuration>
                             <javaEnabled>false</javaEnabled>
-                            <binaryMavenPlugins combine.self="override"/>
+                            <plugins combine.self="override"/>
                             <registerAsCompilationRoot>false</registerAsCompilationRoot>
                             <outputDirectory>${project.build.directory}/descriptors</outputDirectory>
                             <outputDescriptorFile>${project.build.directory}/descriptors.binpb</outputDescriptorFile>

@@ -32,7 +32,6 @@ from schedule import Schedule
 
 TEST_SECONDS_MAX = 900
 CASES_AT_ONCE = 30
-LONG_TESTS = {"java-boot3"}  # one instance of the job of Spring also uses this version
 
 
 class Run:
@@ -61,7 +60,7 @@ class Run:
             async with turns:
                 await self.report(program.name, self._test(program))
 
-        tests = [in_turn(each) for each in self._programs("tests") if self.options.full or each.name not in LONG_TESTS]
+        tests = [in_turn(each) for each in self._programs("tests")]
         if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
             tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
         if (example_for_grpc := self.work / "go/grpc-example").exists():

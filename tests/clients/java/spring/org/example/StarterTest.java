@@ -11,12 +11,13 @@ import dev.synod.spring.SynodLeaders;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.context.ApplicationContext;
-import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.scheduling.support.ScheduledMethodRunnable;
 
-/** Runs the examples, and looks at health and metrics, with the same jars under Spring Boot 3.5 and 4. */
+/** Runs the examples, and looks at health and metrics. */
 @SpringBootTest
 @WithSidecar
 class StarterTest {
@@ -54,10 +55,8 @@ class StarterTest {
         assertEquals(1, meters.get("synod.session.guaranteed").gauge().value());
     }
 
-    /** An expression, because the types have another package in each version. */
     @Test
     void theSessionIsPartOfTheHealth() {
-        assertEquals("UP", new SpelExpressionParser().parseExpression("healthForPath('synod').status.code")
-                .getValue(application.getBean("healthEndpoint")));
+        assertEquals(Status.UP, application.getBean(HealthEndpoint.class).healthForPath("synod").getStatus());
     }
 }

@@ -27,7 +27,7 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
-import io.javaoperatorsdk.operator.monitoring.micrometer.MicrometerMetrics;
+import io.javaoperatorsdk.operator.monitoring.micrometer.MicrometerMetricsV2;
 import io.javaoperatorsdk.operator.processing.event.rate.LinearRateLimiter;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.micrometer.core.instrument.Counter;
@@ -38,7 +38,6 @@ import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.core.instrument.config.MeterFilter;
-import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -191,15 +190,14 @@ final class Running {
 
     private static PrometheusMeterRegistry registry() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        // This tag would have a value for each number of retries, without a limit.
-        registry.config().meterFilter(MeterFilter.ignoreTags("reconciliations.retries.number"));
+        // This gauge of the framework would count a cluster again for each event of Successors.
+        registry.config().meterFilter(MeterFilter.denyNameStartsWith("operator.sdk.custom_resources"));
         registry.config().meterFilter(new MeterFilter() {
-            // The framework enables histograms, which would add seventy lines to the metrics that nobody
-            // uses.
+            // The metrics of the framework all have this tag, but no prefix.
             @Override
-            public DistributionStatisticConfig configure(Meter.Id id, DistributionStatisticConfig config) {
-                return DistributionStatisticConfig.builder().percentilesHistogram(false).build()
-                        .merge(config);
+            public Meter.Id map(Meter.Id id) {
+                boolean isOfFramework = id.getTag("controller.name") != null;
+                return isOfFramework ? id.withName("operator.sdk." + id.getName()) : id;
             }
         });
         new JvmMemoryMetrics().bindTo(registry);
@@ -216,7 +214,7 @@ final class Running {
                 .withCloseClientOnStop(false)
                 .withReconciliationTerminationTimeout(STOP)
                 .withStopOnInformerErrorDuringStartup(false)
-                .withMetrics(MicrometerMetrics.withoutPerResourceMetrics(registry));
+                .withMetrics(MicrometerMetricsV2.newBuilder(registry).build());
     }
 
     private static void watch(ControllerConfigurationOverrider<CoordinationCluster> overrider,
@@ -267,7 +265,7 @@ final class Running {
 
     /** The number of passes so far, over all clusters. */
     double passes() {
-        return registry.find("operator.sdk.reconciliations.success").counters().stream()
+        return registry.find("operator.sdk.reconciliations.success.total").counters().stream()
                 .mapToDouble(Counter::count).sum();
     }
 

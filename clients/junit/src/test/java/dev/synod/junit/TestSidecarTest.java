@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Scripts stand in for synodctl here. tests/clients/run runs the real one, under Spring Boot 3.5 and 4. */
+/** Scripts stand in for synodctl here. tests/clients/run runs the real one, under Spring Boot. */
 final class TestSidecarTest {
     private final Path folder;
 

@@ -4,6 +4,7 @@ import dev.synod.client.Coordination;
 import dev.synod.shedlock.SynodLockProvider;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -126,15 +127,10 @@ public final class SynodAutoConfiguration {
     static final class Integration {
         @Bean
         @ConditionalOnMissingBean(LockRegistry.class)
-        LockRegistry synodLockRegistry(Coordination coordination, SessionRenewal renewal, LockedWork work,
-                ObjectProvider<ObservationRegistry> observations) {
+        LockRegistry<Lock> synodLockRegistry(Coordination coordination, SessionRenewal renewal,
+                LockedWork work, ObjectProvider<ObservationRegistry> observations) {
             return new SynodLockRegistry(
                     coordination, renewal, work, new LockObservations(observations, "registry"));
-        }
-
-        @Bean
-        static IntegrationScheduler synodIntegrationScheduler() {
-            return new IntegrationScheduler();
         }
 
         @Bean

@@ -39,11 +39,8 @@ import org.springframework.integration.util.CheckedCallable;
  * {@link CannotAcquireLockException}. If the lock was lost, {@link Lock#unlock} throws
  * {@link ConcurrentModificationException}, as with the other registries of Spring Integration. There are no
  * conditions.
- *
- * <p>The interface has a type parameter only from Spring Integration 7 on, and the raw type works with both
- * versions. This class is not public, because its inherited methods would be raw in version 7.
  */
-final class SynodLockRegistry implements LockRegistry {
+final class SynodLockRegistry implements LockRegistry<Lock> {
     private static final Logger LOG = LoggerFactory.getLogger(SynodLocks.class);
 
     private final Coordination coordination;

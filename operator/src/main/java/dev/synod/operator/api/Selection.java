@@ -100,7 +100,7 @@ public record Selection<R extends HasMetadata>(KubernetesClient client, Class<R>
      * never older than an earlier one, even from an API server that lags (kubernetes/kubernetes#83520).
      */
     String list(Consumer<Received<R>> each) throws InterruptedException {
-        ListMeta page = new ListMeta("", null, "", null);
+        ListMeta page = new ListMeta("", null, "", null, null);
         do {
             try (InputStream body = request("limit=" + PAGE + option("continue", page.getContinue()));
                     JsonParser parser = BoundedJson.open(body)) {
@@ -152,7 +152,7 @@ public record Selection<R extends HasMetadata>(KubernetesClient client, Class<R>
 
     /** Returns the metadata of the page, with empty texts for what it lacks. */
     static ListMeta readPage(JsonParser parser, Consumer<BoundedJson.Tree> each) throws IOException {
-        ListMeta page = new ListMeta("", null, "", null);
+        ListMeta page = new ListMeta("", null, "", null, null);
         for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
             JsonToken start = parser.nextToken();
             if (field.equals("items") && start == JsonToken.START_ARRAY) {

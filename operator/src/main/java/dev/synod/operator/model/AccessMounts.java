@@ -73,7 +73,7 @@ final class AccessMounts {
         }
         for (String container : containers) {
             volumes.add(new VolumeBuilder(MemberPod.secret(tokenVolume(container), names.containerTokens()))
-                    .editSecret().withItems(new KeyToPath(container, null, SidecarContainer.TOKEN_NAME))
+                    .editSecret().withItems(new KeyToPath(container, null, SidecarContainer.TOKEN_NAME, null))
                     .endSecret().build());
         }
         return volumes;
