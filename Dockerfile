@@ -10,11 +10,14 @@ ARG BASE=debian:13-slim
 
 # ./quickstart and ./test --quick run in this stage if the host has no JDK 25 (.mvn/container.sh).
 FROM --platform=${BUILDPLATFORM} ${BASE} AS tools
+# The Maven of Debian is too old for the build, and only downloads the current one.
+COPY .mvn/install-maven .mvn/shell.sh /tmp/.mvn/
 RUN export DEBIAN_FRONTEND=noninteractive && apt-get update && apt-get upgrade --yes \
     && mkdir -p /usr/share/man/man1 \
     && apt-get install --yes --no-install-recommends ca-certificates openjdk-25-jdk-headless maven procps tini tzdata \
         gcc libc6-dev \
-    && apt-get clean && rm -rf /var/lib/apt/lists/*
+    && /tmp/.mvn/install-maven && apt-get purge --yes --autoremove maven \
+    && apt-get clean && rm -rf /var/lib/apt/lists/* /tmp/.mvn /root/.m2
 ENV LANG=C.UTF-8
 
 # The jars are the same for every processor.

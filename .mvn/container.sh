@@ -44,7 +44,7 @@ use_jdk_or_container() {
     local home=~ terminal=-i folder=$tree
     choose_engine || exit 1
     [[ -n $engine ]] || return 0
-    echo "This machine lacks a JDK 25 or Maven, so this runs with $engine. It sees only the files in $tree." >&2
+    echo "This machine lacks a JDK 25 or Maven 3.10, so this runs with $engine. It sees only the files in $tree." >&2
     echo "For a Synod that your own programs can use, see \"In a container\" in docs/use/local-mode.md." >&2
     build_stage tools || exit 1
     mkdir -p "$home/.m2"

@@ -42,8 +42,9 @@ needs_maven() {
     needs mvn=maven || return 1
     version=$(JAVA_HOME=$SYNOD_JDK mvn -B --version 2>/dev/null | sed -n 's/.*Apache Maven \([0-9.]*\).*/\1/p')
     case $version in
-        [12].* | 3.[0-8].* | 3.9.[0-8])
-            echo "Maven is $version; install 3.9.9 or later from https://maven.apache.org/download.cgi" >&2
+        [12].* | 3.[0-9].*)
+            printf '%s\n' "Maven is $version, but the build needs 3.10 or later. Install it in /usr/local with:" \
+                "  sudo .mvn/install-maven" >&2
             return 1
             ;;
     esac

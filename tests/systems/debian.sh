@@ -30,6 +30,7 @@ new_system() {
     as_root "apt-get update -q; apt-get install -y -q --no-install-recommends openjdk-25-jdk-headless maven ${*:2}
         useradd --create-home user; su - user -c 'mkdir -p \"my projects/synod\"'"
     as_user 'tar -xf /source.tar'
+    as_root "'$checkout/.mvn/install-maven'"
 }
 
 # Gives the user what a runner of GitHub has before .ci/install.
@@ -66,7 +67,7 @@ imitate_a_mac() {
         printf "#!/bin/sh\nexec /usr/bin/sed --posix \"\$@\"\n" >sed
         # Java knows that this is Linux, so it also runs the tests that need these programs.
         mkdir /linux; ln -s /usr/bin/{env,setsid} /linux
-        printf "#!/bin/sh\nPATH=/linux:/mac exec /usr/bin/mvn \"\$@\"\n" >mvn
+        printf "#!/bin/sh\nPATH=/linux:/mac exec /usr/local/bin/mvn \"\$@\"\n" >mvn
         chmod +x sed mvn'
 }
 
