@@ -3,7 +3,8 @@
 usage: advisories.py FOLDER
 
 /current and /outdated have the same advisories. In each ecosystem, they affect the packages "medium", "high",
-"critical" and "unfixable". grype adds the other tables and columns of its schema 6 when it installs a database.
+"critical" and "unfixable", and the JDK 1. grype adds the other tables and columns of its schema 6 when it installs a
+database.
 """
 
 import functools
@@ -26,6 +27,9 @@ CREATE TABLE operating_systems (id integer PRIMARY KEY, name text, release_id te
 CREATE TABLE vulnerability_handles (id integer PRIMARY KEY, name text, status text, provider_id text, blob_id integer);
 CREATE TABLE affected_package_handles (id integer PRIMARY KEY, vulnerability_id integer, operating_system_id integer,
     package_id integer, blob_id integer);
+CREATE TABLE cpes (id integer PRIMARY KEY, part text, vendor text, product text);
+CREATE TABLE affected_cpe_handles (id integer PRIMARY KEY, vulnerability_id integer, cpe_id integer, blob_id integer);
+INSERT INTO cpes VALUES (1, 'a', 'oracle', 'openjdk');
 INSERT INTO providers VALUES ('test');
 INSERT INTO operating_systems VALUES (1, 'debian', 'debian', '13', '', '', '');
 """
@@ -54,6 +58,7 @@ def write_database(file: Path, built: str) -> None:
         for ecosystem, prefix in PREFIXES.items():
             affected = insert("packages", ecosystem, prefix + package)
             insert("affected_package_handles", advisory, 1 if ecosystem == "deb" else None, affected, ranges)
+        insert("affected_cpe_handles", advisory, 1, ranges)
     database.commit()
     database.close()
 
