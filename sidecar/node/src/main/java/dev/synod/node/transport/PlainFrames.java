@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Everything on the event loop.
  */
 final class PlainFrames extends ChannelInboundHandlerAdapter {
-    /** HTTP/2 reserves the types from 0xf0 on for uses like this one. */
+    /** This type is not registered, and not reserved either: RFC 9113 allows others to register it. */
     private static final byte TYPE = (byte) 0xf6;
     /** A flag: the frame continues in the next extension frame. */
     private static final short CONTINUES = 1;
