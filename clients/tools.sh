@@ -4,21 +4,27 @@
 clients=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 export npm_config_fund=false npm_config_audit=false npm_config_update_notifier=false
 
-# python_environment FOLDER REQUIREMENTS: an environment keeps its interpreter, so another Python recreates it.
+# python_environment FOLDER REQUIREMENTS [PYTHON]: an environment keeps its interpreter, so another Python recreates it.
 python_environment() {
-    local wanted
-    wanted=$(python3 --version && cat "$2")
+    local wanted python=${3:-python3}
+    wanted=$("$python" --version && cat "$2")
     if [[ $wanted != "$(cat "$1/installed" 2>/dev/null)" ]]; then
-        python3 -m venv --clear "$1"
+        "$python" -m venv --clear "$1"
         "$1/bin/pip" install -q -r "$2"
         echo "$wanted" >"$1/installed"
     fi
 }
 
-# Sets tools to the virtual environment.
+# The client is tested on this version. python3 has that of .python-version, the oldest that the client supports.
+newest_python=python3.15
+has_newest_python() { "$newest_python" --version >/dev/null 2>&1; }
+
+# Sets tools to the virtual environment. A release can also be built without the newest Python.
 python_tools() {
+    local python=python3
+    ! has_newest_python || python=$newest_python
     tools=$clients/target/python-tools
-    python_environment "$tools" "$clients/python/requirements-dev.txt"
+    python_environment "$tools" "$clients/python/requirements-dev.txt" "$python"
 }
 
 # node_packages FOLDER

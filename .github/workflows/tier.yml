@@ -22,7 +22,7 @@ jobs:
     # .ci/run stops a tier before these limits, so that it still prints its results.
     timeout-minutes: ${{ inputs.full && 360 || 100 }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           fetch-depth: 0 # tests of upgrades build earlier releases
@@ -34,11 +34,14 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
           package-manager-cache: false
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15" # for the tests of the client; the next step sets python3
+      - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v3
@@ -63,13 +66,13 @@ jobs:
 
       # A saved cache cannot be changed. So each is saved only by a tier that fills it completely.
       - id: maven
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         with:
           path: ~/caches/maven
           key: maven-${{ hashFiles('**/pom.xml') }}
           restore-keys: maven-
       - id: programs
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         with:
           path: ~/caches/programs
           key: >-
@@ -92,12 +95,12 @@ jobs:
         # A build in the background may still delete files.
         run: sudo chown -R "$USER:" ~/caches || true
       - if: inputs.tier == 'build' && steps.maven.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: ~/caches/maven
           key: ${{ steps.maven.outputs.cache-primary-key }}
       - if: endsWith(inputs.tier, 'pods') && steps.programs.outputs.cache-hit != 'true'
-        uses: actions/cache/save@v5
+        uses: actions/cache/save@v6
         with:
           path: ~/caches/programs
           key: ${{ steps.programs.outputs.cache-primary-key }}

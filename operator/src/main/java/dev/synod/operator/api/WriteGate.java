@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Only the active operator writes, except to the Lease and the configurations of the webhook.
- *   <li>After an answer with {@code Retry-After}, the same path gets no write for that time; fabric8 7.5.2
+ *   <li>After an answer with {@code Retry-After}, the same path gets no write for that time; fabric8 7.9
  *   ignores the header. Other paths are not affected, because the policy webhook of one team can cause such
  *   an answer, and must not stop the writes for all others.
  *   <li>A write waits for a pause that ends within {@link #PATIENCE} of its first refusal. Otherwise it fails
