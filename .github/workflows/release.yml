@@ -29,7 +29,7 @@ jobs:
         run: |
           echo "::error::Set the variable REGISTRY_HOST of this repository; see docs/internals/first-release.md"
           exit 1
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/setup-java@v5
@@ -37,11 +37,11 @@ jobs:
           distribution: temurin
           java-version: "25"
           check-latest: true # the images contain its runtime
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
           package-manager-cache: false
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v3
@@ -74,7 +74,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
@@ -98,7 +98,7 @@ jobs:
       contents: write
       packages: write
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
@@ -111,8 +111,8 @@ jobs:
           cache: false
       - name: Install crane and cosign
         run: |
-          go install github.com/google/go-containerregistry/cmd/crane@v0.21.6
-          go install github.com/sigstore/cosign/v3/cmd/cosign@v3.0.4
+          go install github.com/google/go-containerregistry/cmd/crane@v0.22.1
+          go install github.com/sigstore/cosign/v3/cmd/cosign@v3.1.7
       - name: Publish the images and the chart
         env:
           HOST: ${{ vars.REGISTRY_HOST }}
@@ -152,7 +152,7 @@ jobs:
     timeout-minutes: 100
     environment: release
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
@@ -176,7 +176,7 @@ jobs:
       contents: read
       id-token: write # for trusted publishing
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
@@ -195,14 +195,14 @@ jobs:
       contents: read
       id-token: write # for trusted publishing
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: actions/download-artifact@v8
         with:
           name: build-ubuntu-24.04
           path: ${{ runner.temp }}/release
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: "26"
           package-manager-cache: false
@@ -219,7 +219,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/download-artifact@v8
         with:
           name: build-ubuntu-24.04
