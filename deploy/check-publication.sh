@@ -69,7 +69,7 @@ tags_of() {
     done
 }
 
-verify() { "$cosign" "$1" --key "$work/cosign.pub" --insecure-ignore-tlog "${@:2}"; }
+verify() { "$cosign" "$1" --key "$work/cosign.pub" --rekor-threshold=0 "${@:2}"; }
 
 is_signed() {
     local repository each image
@@ -84,7 +84,7 @@ is_signed() {
 # This registry cannot make tags immutable, but its log shows whether one was overwritten.
 writes_each_tag_once() {
     grep -oE '"PUT /v2/team/[^ ]*/manifests/[^ :]* ' "$work/registry-0/log" | sort >"$work/written"
-    grep '\.att' "$work/written"
+    grep /sha256- "$work/written"
     diff "$work/written" <(uniq "$work/written")
 }
 
@@ -100,13 +100,13 @@ has_both_architectures() {
 
 has_signed_checksums() {
     cd "$work/published" || return
-    verify verify-blob --signature SHA256SUMS.sig SHA256SUMS
-    verify verify-blob --bundle SHA256SUMS.bundle SHA256SUMS
+    local bundle=(--bundle SHA256SUMS.sigstore.json)
+    verify verify-blob "${bundle[@]}" SHA256SUMS
     sha256sum --check --quiet SHA256SUMS
-    refuses 'invalid signature' verify verify-blob --signature SHA256SUMS.sig "$release/SHA256SUMS"
+    refuses 'invalid signature' verify verify-blob "${bundle[@]}" "$release/SHA256SUMS"
     "$cosign" generate-key-pair --output-key-prefix "$work/another"
-    refuses 'invalid signature' "$cosign" verify-blob --key "$work/another.pub" --insecure-ignore-tlog \
-        --signature SHA256SUMS.sig SHA256SUMS
+    refuses 'invalid signature' "$cosign" verify-blob --key "$work/another.pub" --rekor-threshold=0 "${bundle[@]}" \
+        SHA256SUMS
 }
 
 # Prints the images of Synod that the input names.

@@ -3,8 +3,8 @@
 # Publishes the folders of a release, one for each architecture, and writes the folder that matches the publication.
 # A tag that exists is never changed, and the chart is pushed after its images. So every step can be repeated.
 
-# These options keep cosign away from all services. The signatures are tags, which every tool can copy.
-signing=(--yes --use-signing-config=false --tlog-upload=false --new-bundle-format=false)
+# This configuration names no service, so cosign contacts only the registry.
+signing=(--yes --signing-config "$tree/deploy/signing-config.json")
 
 # Checks everything that can be checked before a build.
 prepare_publication() {
@@ -13,6 +13,8 @@ prepare_publication() {
     command -v jq >/dev/null || fail "jq is not on the PATH; install the package jq"
     if [[ -n $key ]]; then
         find_tool cosign && cosign=$SYNOD_TOOL || exit 1
+        "$cosign" verify --help | grep -e --rekor-threshold >/dev/null ||
+            fail "$cosign is too old; install cosign 3.1.7 or later"
         public_key=$("$cosign" public-key --key "$key") ||
             fail "--key is '$key', which cosign cannot open; check the file, and its password in COSIGN_PASSWORD"
     fi
@@ -129,21 +131,23 @@ push_chart() {
     digests[chart]=$("$crane" digest "$registry/synod:$version")
 }
 
+verify() { "$cosign" "$1" --key "$new/cosign.pub" --rekor-threshold=0 "${@:2}" 2>/dev/null; }
+
+# sign WHAT REFERENCE: each call of cosign would add another signature.
+sign() { verify verify "$2" >/dev/null || run "signing $1" "$cosign" sign "${signing[@]}" --key "$key" "$2"; }
+
+# A registry without the referrers API keeps one tag for all that is attached to a digest. If its tags are immutable, it
+# refuses a second attachment. So the index gets only the signature, and each image only its signed list.
 sign_images() {
     local program tar architecture image list attached
     echo "$public_key" >"$new/cosign.pub"
     for program in operator sidecar; do
-        image=$registry/synod/$program@${digests[$program]}
-        run "signing synod/$program" "$cosign" sign "${signing[@]}" --key "$key" --recursive "$image"
-        # Each list goes to the image of its architecture. A second list on the index would overwrite the tag of the
-        # first, which registries with immutable tags refuse.
+        sign "synod/$program" "$registry/synod/$program@${digests[$program]}"
         for tar in "$new/images/$program"-*.tar; do
             architecture=${tar##*-} architecture=${architecture%.tar}
             list=$new/synod-$version-linux-$architecture.cdx.json
             image=$registry/synod/$program@$("$crane" digest --tarball "$tar")
-            # cosign adds no second signature, but it would attach a list again.
-            attached=$("$cosign" verify-attestation --key "$new/cosign.pub" --insecure-ignore-tlog --type cyclonedx \
-                "$image" 2>/dev/null) || true
+            attached=$(verify verify-attestation --type cyclonedx "$image") || true
             jq -se --slurpfile list "$list" 'any(.payload | @base64d | fromjson | .predicate == $list[0])' \
                 <<<"$attached" >/dev/null ||
                 run "attaching ${list##*/}" "$cosign" attest "${signing[@]}" --key "$key" --type cyclonedx \
@@ -161,10 +165,7 @@ publish() {
     push_chart
     write_checksums
     [[ -n $key ]] || return 0
-    run "signing the chart" "$cosign" sign "${signing[@]}" --key "$key" "$registry/synod@${digests[chart]}"
-    run "signing the checksums" "$cosign" sign-blob "${signing[@]}" --key "$key" --bundle "$new/SHA256SUMS.bundle" \
-        "$new/SHA256SUMS"
-    # Users verify the signature alone. Up to version 3.1.2, cosign prefers a key in a bundle to that of --key
-    # (GHSA-fx35-mq7g-6g98).
-    jq -er .base64Signature "$new/SHA256SUMS.bundle" >"$new/SHA256SUMS.sig"
+    sign "the chart" "$registry/synod@${digests[chart]}"
+    run "signing the checksums" "$cosign" sign-blob "${signing[@]}" --key "$key" \
+        --bundle "$new/SHA256SUMS.sigstore.json" "$new/SHA256SUMS"
 }

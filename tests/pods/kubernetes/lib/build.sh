@@ -4,12 +4,13 @@
 # each folder). The name of each file has a checksum of its package or sources, so only changed programs are replaced.
 # With micromamba, Kubernetes itself is built only if SYNOD_E2E_NEWEST is set, because its module has a later version.
 
-go_needed=1.24
+go_needed=1.27
 go_that_fetches=1.21 # the first version that downloads a later one automatically
 store=$cache/store
 
 # program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
-# Listed in the order in which the tiers need them.
+# Listed in the order in which the tiers need them. Each package of conda-forge is the newest one that CI can install.
+# A Go package with a version needs no folder.
 programs=(
     "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
     "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|480|kubernetes-server=1.34.3"
@@ -26,8 +27,9 @@ programs=(
     "probe|node|./probe|5|"
     "policies|policies|.|60|"
     "rclone||||rclone=1.73.3" # the S3 server of the tests of backups; only from conda-forge
-    "crane||||crane=0.21.6" # these three are for deploy/check
-    "cosign||||cosign=3.0.4"
+    # These three are for deploy/check. The first two have the versions of .github/workflows/release.yml.
+    "crane||github.com/google/go-containerregistry/cmd/crane@v0.22.1|30|"
+    "cosign||github.com/sigstore/cosign/v3/cmd/cosign@v3.1.7|240|"
     "actionlint||||actionlint=1.7.12"
     "grype||||grype=0.110.0" # for deploy/scan
 )
@@ -101,10 +103,11 @@ installed() { echo "$store/$1-$(conda_package "$1" | sha256sum | cut -c1-12)"; }
 
 # The path of a program, which may not have been built yet.
 stored() {
-    local folder file
+    local folder package file
     file=$(installed "$1")
     if [[ ! -x $file ]]; then
-        IFS='|' read -r _ folder _ <<<"$(program_line "$1")"
+        IFS='|' read -r _ folder package _ <<<"$(program_line "$1")"
+        [[ $package != *@* ]] || file=$store/$1-$(sha256sum <<<"$package" | cut -c1-12)
         [[ -z $folder ]] || { take_checksum "$folder" && file=$store/$1-${checksums[$folder]}; }
     fi
     echo "$file"
@@ -195,12 +198,11 @@ build_missing() {
     for name in "${missing[@]}"; do
         [[ $name != rclone || -x $(stored rclone) ]] ||
             fail "rclone needs micromamba; or install rclone 1.65 or later, and set SYNOD_RCLONE to its path"
-        [[ $name != @(crane|cosign|actionlint|grype) || -x $(stored "$name") ]] ||
+        [[ $name != @(actionlint|grype) || -x $(stored "$name") ]] ||
             fail "$name needs micromamba; or install it on the PATH"
         [[ -x $(stored "$name") ]] || unbuilt+=("$name")
     done
     if ((${#unbuilt[@]})); then
-        [[ " ${unbuilt[*]}" != *" kube"* ]] || go_needed=1.26
         check_go
         for name in "${unbuilt[@]}"; do
             IFS='|' read -r _ _ _ seconds _ <<<"$(program_line "$name")"
@@ -227,7 +229,12 @@ build_program() {
     [[ -t 2 ]] || say "$text"
     (
         cd "$kubernetes/programs/$folder" || exit
-        CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} -mod=readonly -buildvcs=false" \
+        export CGO_ENABLED=0
+        if [[ $package == *@* ]]; then
+            GOBIN=$store go install -ldflags "-s -w" "$package" && exec mv "$store/$name" "$file.new"
+            exit 1
+        fi
+        GOFLAGS="${GOFLAGS:-} -mod=readonly -buildvcs=false" \
             exec go build -ldflags "$(linker_flags "$folder")" -o "$file.new" "$package"
     ) >"$log" 2>&1 9>&- &
     child=$!
