@@ -126,7 +126,8 @@
         <version.micronaut>5.2.11</version.micronaut>
 
         <!-- The systems and tools of the benchmark. The version of etcd is in bench/{etcd,load}/go.mod. -->
-        <version.zookeeper>3.10.0</version.zookeeper>
+        <!-- The version that members imitate. Version 3.10 sends other events after setWatches, which OracleTest shows. -->
+        <version.zookeeper>3.9.5</version.zookeeper>
         <version.curator>5.9.0</version.curator>
         <version.hdrhistogram>2.2.2</version.hdrhistogram>
         <version.jmh>1.37</version.jmh>

@@ -40,7 +40,7 @@
                 <dependency>
                     <groupId>org.apache.zookeeper</groupId>
                     <artifactId>zookeeper</artifactId>
-                    <version>3.10.0</version>
+                    <version>3.9.5</version>
                     <exclusions>
                         <exclusion>
                             <groupId>ch.qos.logback</groupId>
