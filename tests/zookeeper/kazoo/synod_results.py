@@ -1,12 +1,18 @@
 """A pytest plugin for tests/zookeeper/run: prints a line for each result, as dev.synod.judges.TestResult reads it."""
 
 import os
+import shutil
 import socket
+import sys
+from unittest.mock import MagicMock
+
+# kazoo uses these modules only to make certificates for its servers, and members have no TLS for clients on loopback.
+sys.modules.update(OpenSSL=MagicMock(), jks=MagicMock())
 
 import pytest
 from kazoo.client import KazooClient
 from kazoo.testing.common import ManagedZooKeeper
-from kazoo.testing.harness import KazooTestHarness, get_global_cluster
+from kazoo.testing.harness import KazooTestCase, KazooTestHarness, get_global_cluster
 
 # Results go to standard output, everything else to standard error.
 RESULTS = os.fdopen(os.dup(1), "w")
@@ -43,14 +49,19 @@ def stop(server):
 
 
 def destroy(server):
-    """Called at the end. The folders are deleted with those of all tests."""
-    server._running = True  # the process runs in any case
-    END_PROCESS(server)
+    """Ends the process and deletes its data. The server can be started again."""
+    if getattr(server, "process", None) is not None:
+        server._running = True  # the process runs in any case
+        END_PROCESS(server)
+        server.process = None
+        shutil.rmtree(server.working_path, ignore_errors=True)
 
 
 ManagedZooKeeper.run = run
 ManagedZooKeeper.stop = stop
 ManagedZooKeeper.destroy = destroy
+# The classes of a file share their members, which would otherwise start again for each class.
+KazooTestCase.tearDownClass = classmethod(lambda cls: None)
 
 
 def name_of(nodeid):
