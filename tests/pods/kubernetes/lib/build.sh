@@ -10,7 +10,7 @@ store=$cache/store
 
 # program | folder of its module | Go package | seconds of the first build on two idle cores | package of conda-forge
 # Listed in the order in which the tiers need them. Each package of conda-forge is the newest one that CI can install.
-# A Go package with a version needs no folder.
+# A Go package with a version needs no folder. The modules node and policies use the client-go of that Kubernetes.
 programs=(
     "etcd|etcd|go.etcd.io/etcd/server/v3|60|" # the package is too old for this Kubernetes
     "kube-apiserver|kubernetes|k8s.io/kubernetes/cmd/kube-apiserver|480|kubernetes-server=1.34.3"
