@@ -10,6 +10,7 @@ import dev.synod.group.ReplicaState;
 import dev.synod.state.Command;
 import dev.synod.state.GroupNames;
 import dev.synod.state.KeyValue;
+import dev.synod.state.LockMode;
 import dev.synod.state.Operation;
 import dev.synod.state.Reply;
 import dev.synod.state.Request;
@@ -66,6 +67,11 @@ final class GroupPlanningTest {
 
         tellTime();
         cluster.await(() -> assigned("n/orders", session) == 8);
+        for (int shard = 0; shard < 8; shard++) {
+            leader.reply(new Command.AcquireLock(Request.unremembered(session),
+                    "n/_synod-group/orders/shard-8-" + shard, "1", LockMode.EXCLUSIVE, 1, true));
+        }
+        cluster.pass(1_000);
         long revision = leader.member.state().revision();
         cluster.pass(60_000);
 
