@@ -4,7 +4,6 @@ import dev.synod.bytes.Bytes;
 import dev.synod.state.Command;
 import dev.synod.state.KeyValue;
 import dev.synod.state.StateMachine;
-import java.math.BigInteger;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,10 +99,14 @@ public final class Planner {
      * shards have common keys if they are equal modulo the greatest common divisor of both counts.
      */
     private static void keepPauses(List<ShardRow> before, List<ShardRow> after) {
-        int divisor = BigInteger.valueOf(before.size()).gcd(BigInteger.valueOf(after.size())).intValue();
+        int divisor = commonDivisor(before.size(), after.size());
         var paused = new BitSet();
         before.stream().filter(shard -> shard.isPaused).forEach(shard -> paused.set(shard.number % divisor));
         after.forEach(shard -> shard.isPaused = paused.get(shard.number % divisor));
+    }
+
+    private static int commonDivisor(int a, int b) {
+        return b == 0 ? a : commonDivisor(b, a % b);
     }
 
     private static void advance(Planning round) {

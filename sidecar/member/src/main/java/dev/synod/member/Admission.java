@@ -263,10 +263,13 @@ final class Admission {
         StateMachine state = context.state();
         long memoryMax = Limits.memoryMax(state.bytesMax());
         if (growth.kind() == Growth.Kind.KEEPS_ALIVE) {
-            return isCrowded(Admission::forJobs, growth, commandBytes) && growth.namespaces().stream()
-                    .anyMatch(namespace -> state.claimMemoryBytesOf(namespace) > memoryMax / TEAM_PART)
-                            ? keptForTeams(growth)
-                            : null;
+            for (String namespace : growth.namespaces()) {
+                if (state.claimMemoryBytesOf(namespace) > memoryMax / TEAM_PART
+                        && isCrowded(Admission::forJobs, growth, commandBytes)) {
+                    return keptForTeams(growth);
+                }
+            }
+            return null;
         }
         if (growth.namespaces().isEmpty() || !isCrowded(Admission::forValues, growth, commandBytes)) {
             return null;

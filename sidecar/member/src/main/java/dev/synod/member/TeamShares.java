@@ -19,7 +19,7 @@ final class TeamShares {
     private final MemberContext context;
     /** What the commands add that are proposed, and not yet applied. */
     private final TreeMap<String, Long> underWay = new TreeMap<>();
-    private Set<String> teams = Set.of();
+    private Set<String> teams = new TreeSet<>();
     private long kept;
     private long addUpAtNanos = Long.MIN_VALUE;
 
@@ -58,8 +58,12 @@ final class TeamShares {
 
     /** Whether a command adds only to teams, and fits into what is left of the share of each. */
     boolean covers(Growth growth) {
-        return !growth.namespaces().isEmpty() && growth.namespaces().stream()
-                .allMatch(team -> teams.contains(team) && growth.memoryBytes() <= unused(team));
+        for (String team : growth.namespaces()) {
+            if (!teams.contains(team) || growth.memoryBytes() > unused(team)) {
+                return false;
+            }
+        }
+        return !growth.namespaces().isEmpty();
     }
 
     /**
@@ -68,7 +72,11 @@ final class TeamShares {
      */
     long keptFrom(List<String> namespaces) {
         String own = namespaces.size() == 1 ? namespaces.getFirst() : "";
-        return teams.stream().filter(team -> !team.equals(own)).mapToLong(this::unused).sum();
+        long sum = 0;
+        for (String team : teams) {
+            sum += team.equals(own) ? 0 : unused(team);
+        }
+        return sum;
     }
 
     /** What was kept for all teams a moment ago. It is too expensive to add up in each step. */

@@ -60,10 +60,15 @@ final class Commits {
 
     /** See {@link StateMachine#holdAll}. */
     boolean areKnownToHold(List<Compare> compares) {
-        return compares.stream()
-                .allMatch(compare -> compare instanceof Compare.Unchanged(var range, var since)
-                        ? values.isKnownUnchanged(range, since)
-                        : holds(compare));
+        for (Compare compare : compares) {
+            boolean holds = compare instanceof Compare.Unchanged(var range, var since)
+                    ? values.isKnownUnchanged(range, since)
+                    : holds(compare);
+            if (!holds) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean holdAll(List<Compare> compares) {

@@ -1,5 +1,6 @@
 package dev.synod.state;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,8 +35,7 @@ final class CompactedDeletions {
 
     /** Only the namespace with most deletions loses its details. */
     private void shrink(long revision) {
-        Map<String, Long> largest =
-                byNamespace.values().stream().max(Comparator.comparingInt(Map::size)).orElseThrow();
+        Map<String, Long> largest = Collections.max(byNamespace.values(), Comparator.comparingInt(Map::size));
         if (largest.size() <= 2) {
             forgetUpTo(revision);
         } else {

@@ -50,8 +50,12 @@ public record KeySelection(List<KeyRange> parts) {
     /** Whether the selection of this range can contain a record. */
     public static boolean selectsRecords(KeyRange range) {
         String namespace = range.from().substring(0, range.from().indexOf('/') + 1);
-        return isRecord(range.from()) || hasRecords(range)
-                && RECORDS.stream().anyMatch(prefix -> range.contains(namespace + prefix));
+        for (String prefix : RECORDS) {
+            if (hasRecords(range) && range.contains(namespace + prefix)) {
+                return true;
+            }
+        }
+        return isRecord(range.from());
     }
 
     /** Whether a key, with its namespace, is among the records. */

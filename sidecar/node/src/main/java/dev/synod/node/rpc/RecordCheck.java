@@ -6,8 +6,7 @@ import dev.synod.coordination.v1.DeleteValueRequest;
 import dev.synod.coordination.v1.ErrorReason;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
-import dev.synod.job.JobRecord;
-import dev.synod.job.RestoredJobs;
+import dev.synod.node.access.JobKeys;
 import dev.synod.state.KeySelection;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -52,7 +51,7 @@ public final class RecordCheck implements ServerInterceptor {
 
     /** No sidecar changes the note of a restore, so members refuse that whatever an agent has checked. */
     public static void refuseNote(String key) {
-        if (ScopedNames.local(key).equals(RestoredJobs.NOTE_KEY)) {
+        if (JobKeys.isNote(key)) {
             throw Objects.requireNonNull(refusalOfKey(key));
         }
     }
@@ -102,17 +101,9 @@ public final class RecordCheck implements ServerInterceptor {
 
     private static @Nullable StatusRuntimeException refusalOf(@Nullable Object request) {
         return switch (request) {
-            case PutValueRequest put -> copiesJob(put) ? null : refusalOfKey(put.getKey());
+            case PutValueRequest put -> JobKeys.isCopy(put) ? null : refusalOfKey(put.getKey());
             case DeleteValueRequest deletion -> refusalOfKey(deletion.getKey());
             case null, default -> null;
         };
-    }
-
-    /** A team that moves to another namespace copies the records of its jobs. That changes no record. */
-    private static boolean copiesJob(PutValueRequest put) {
-        String key = ScopedNames.local(put.getKey());
-        return key.startsWith(JobRecord.KEY_PREFIX) && !key.equals(JobRecord.KEY_PREFIX)
-                && put.hasIfModRevision() && put.getIfModRevision() == 0 && put.getBoundSessionId() == 0
-                && JobRecord.parse(put.getValue().toStringUtf8()) != null;
     }
 }
