@@ -19,7 +19,7 @@ record JobCall(MethodInvocation original, MethodInterceptor body) implements Met
     }
 
     @Override
-    public Object[] getArguments() {
+    public @Nullable Object[] getArguments() {
         return original.getArguments();
     }
 

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
@@ -104,19 +105,19 @@ final class SynodLockRegistry implements LockRegistry<Lock> {
     }
 
     @Override
-    public <T, E extends Throwable> T executeLocked(Object key, CheckedCallable<T, E> block)
-            throws E, InterruptedException {
+    public <T extends @Nullable Object, E extends Throwable> T executeLocked(Object key,
+            CheckedCallable<T, E> block) throws E, InterruptedException {
         return LockRegistry.super.executeLocked(key, signalling(key, block));
     }
 
     @Override
-    public <T, E extends Throwable> T executeLocked(Object key, Duration wait, CheckedCallable<T, E> block)
-            throws E, InterruptedException, TimeoutException {
+    public <T extends @Nullable Object, E extends Throwable> T executeLocked(Object key, Duration wait,
+            CheckedCallable<T, E> block) throws E, InterruptedException, TimeoutException {
         return LockRegistry.super.executeLocked(key, wait, signalling(key, block));
     }
 
     /** Notes a failure of the outermost block, so that the unlock signals the work that it has started. */
-    private <T, E extends Throwable> CheckedCallable<T, E> signalling(
+    private <T extends @Nullable Object, E extends Throwable> CheckedCallable<T, E> signalling(
             Object key, CheckedCallable<T, E> block) {
         return () -> {
             try {

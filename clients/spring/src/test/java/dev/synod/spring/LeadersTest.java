@@ -161,14 +161,14 @@ final class LeadersTest {
             pair.member(1).pause();
 
             expect("a revoked");
-            await().atMost(PATIENCE).untilAsserted(() -> assertThat(health.health().toString())
+            await().atMost(PATIENCE).untilAsserted(() -> assertThat(String.valueOf(health.health()))
                     .startsWith("DOWN").contains("no quorum"));
             assertThatThrownBy(() -> a.getBean(SynodLockRegistry.class).obtain("a").tryLock(1, SECONDS))
                     .isInstanceOf(CannotAcquireLockException.class)
                     .hasMessageStartingWith("the lock a cannot be acquired: ");
             pair.member(1).resume();
             expect("a granted");
-            await().atMost(PATIENCE).until(() -> health.health().toString().startsWith("UP"));
+            await().atMost(PATIENCE).until(() -> String.valueOf(health.health()).startsWith("UP"));
         }
     }
 }
