@@ -11,6 +11,7 @@ import dev.synod.coordination.v1.ElectionServiceGrpc;
 import dev.synod.coordination.v1.GroupServiceGrpc;
 import dev.synod.coordination.v1.JobServiceGrpc;
 import dev.synod.coordination.v1.LockServiceGrpc;
+import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import io.grpc.MethodDescriptor;
@@ -39,7 +40,7 @@ final class HostileSidecar implements AutoCloseable {
             ElectionServiceGrpc.getServiceDescriptor(), LockServiceGrpc.getServiceDescriptor(),
             SessionServiceGrpc.getServiceDescriptor(), ValueServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(), JobServiceGrpc.getServiceDescriptor(),
-            GroupServiceGrpc.getServiceDescriptor());
+            GroupServiceGrpc.getServiceDescriptor(), OverviewServiceGrpc.getServiceDescriptor());
 
     private final String text;
     private final boolean refuses;
