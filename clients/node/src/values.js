@@ -105,7 +105,7 @@ const PAGE_KEYS = 1000;
  * @property {(method: string, request: object, options?: { writes?: boolean, deadline?: number }) => Promise<any>} call
  * @property {<T>(
  *   route: string, read: (messages: AsyncIterable<any>) => AsyncIterable<T>, options: FollowOptions, position?: () => bigint,
- * ) => AsyncIterable<T>} follow
+ * ) => AsyncGenerator<T, void>} follow
  */
 
 /** The calls of a client for values. */
