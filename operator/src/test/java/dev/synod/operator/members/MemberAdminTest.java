@@ -253,7 +253,9 @@ final class MemberAdminTest {
         Target distrustful = shared.target().with(shared.operator, foreign.material().certificate());
         assertThat(shared.admin.look(distrustful).silent().get(FIRST))
                 .contains("certificates", "orders-member-tls", "orders-operator-tls");
-        assertThat(shared.admin.look(shared.target()).members()).containsOnlyKeys(FIRST, SECOND, THIRD);
+        // The new connections may take longer than one look waits.
+        await().atMost(RealMembers.PATIENCE).untilAsserted(() -> assertThat(
+                shared.admin.look(shared.target()).members()).containsOnlyKeys(FIRST, SECOND, THIRD));
     }
 
     @Test
