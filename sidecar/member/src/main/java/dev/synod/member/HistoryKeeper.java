@@ -87,8 +87,9 @@ final class HistoryKeeper extends Part {
     /** Whether history takes more than a third of the space that current values and teams leave free. */
     private static boolean fills(long history, long all, long keptForTeams, long max) {
         long free = Math.max(0, Admission.forValues(max) - (all - history));
-        return history > Math.max((free - keptForTeams) / SPACE_PART,
-                Math.min(free / SPACE_PART, max / LEAST_PART));
+        // With teams, a large namespace cannot use the last eighth either.
+        long kept = keptForTeams == 0 ? 0 : keptForTeams + Admission.forValues(max) / 8;
+        return history > Math.max((free - kept) / SPACE_PART, Math.min(free / SPACE_PART, max / LEAST_PART));
     }
 
     private void compact(long revision) {

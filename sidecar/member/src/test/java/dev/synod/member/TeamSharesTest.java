@@ -173,6 +173,17 @@ final class TeamSharesTest {
         assertThat(node.member.state().memoryBytesOf("modest") * 3 / 4).isGreaterThan(guaranteed(5));
     }
 
+    @Test
+    void historyDoesNotStopANamespaceJustBelowItsLimit() {
+        separate(3);
+        IntStream.range(0, 34).forEach(i -> put("default/" + i));
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(put("default/0")).isInstanceOf(Reply.Committed.class);
+            cluster.pass(500);
+        }
+    }
+
     /** As after an upgrade from a release that kept no shares. */
     @Test
     void teamsThatAreAddedToAHalfFullStateStopNoLockNoNodeOutsideAndKeepHistory() {
