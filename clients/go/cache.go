@@ -18,8 +18,12 @@ import (
 	pb "synod.dev/synod.git/clients/go/coordinationv1"
 )
 
-// graceMax limits the wait for bound keys that are gone after an outage.
-const graceMax = 10 * time.Second
+const (
+	// outageMin is the silence that counts as an outage. A watch has a message at least every second.
+	outageMin = 2 * time.Second
+	// graceMax limits the wait for bound keys that are gone after an outage.
+	graceMax = 10 * time.Second
+)
 
 // Cache is a copy of all keys with a prefix, which follows their changes in the background. It outlasts outages,
 // compactions, restores and refusals, and keeps its last values meanwhile. If an outage has cost bound keys, it keeps
@@ -39,7 +43,6 @@ type Cache struct {
 
 	// Only for the goroutine that follows the cluster.
 	heard           time.Time
-	hasBroken       bool // since the last message. Silence is no outage, because this process may be busy
 	awaitsBoundKeys bool
 	graceUntil      time.Time
 	registered      int // the number of bound keys before the last outage
@@ -99,7 +102,7 @@ func (k *Cache) start(listed int64, onChange func(map[string]Value)) {
 	w := &watcher{client: k.client, name: k.prefix, neverEnds: true}
 	go w.run(k.life, func(ctx context.Context) error { // it only fails when the cache is closed
 		err := k.follow(ctx, w, listed)
-		listed, k.hasBroken = -1, true
+		listed = -1
 		k.current.Store(false)
 		k.mu.Lock()
 		defer k.mu.Unlock()
@@ -138,11 +141,12 @@ func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 // show handles each message. The outage that has cut this client off may also have ended the sessions of live servers.
 func (k *Cache) show(newest *Snapshot, revision int64) {
 	now := time.Now()
-	if k.hasBroken && !k.awaitsBoundKeys { // a further outage does not extend the wait
-		grace := max(k.graceUntil.Sub(now), min(now.Sub(k.heard), graceMax)) // nor does it shorten it
+	// A further outage neither extends nor shortens the wait. Each pause of a busy process looks like one.
+	if silence := now.Sub(k.heard); !k.heard.IsZero() && silence >= outageMin && !k.awaitsBoundKeys {
+		grace := max(k.graceUntil.Sub(now), min(silence, graceMax))
 		k.graceUntil, k.registered = now.Add(grace), k.snapshot.Load().bound
 	}
-	k.heard, k.hasBroken = now, false
+	k.heard = now
 	k.awaitsBoundKeys = newest.bound < k.registered && now.Before(k.graceUntil)
 	if k.awaitsBoundKeys {
 		k.current.Store(false)

@@ -12,6 +12,8 @@ import { textOf } from "./work.js";
 /** @typedef {Record<string, string | Uint8Array> | ReadonlyMap<string, string | Uint8Array>} Initial */
 
 const PAUSE_MS = 1000;
+/** The silence that counts as an outage. A watch has a message at least every second. */
+const OUTAGE_MS_MIN = 2000;
 /** The longest wait for bound keys that are gone after an outage. */
 const GRACE_MS_MAX = 10_000;
 
@@ -28,9 +30,7 @@ export class Cache {
    * @type {Set<() => void>}
    */
   #waiters = new Set();
-  #heardMs = 0;
-  /** Whether the stream has ended since the last message. Silence is no outage, because this process may be busy. */
-  #hasBroken = false;
+  #heardMs = Infinity;
   #awaitsBoundKeys = false;
   /** Until then, the cache shows no view with fewer bound keys. */
   #grace = { untilMs: 0, boundKeys: 0 };
@@ -190,12 +190,13 @@ export class Cache {
    */
   #show(newest, revision) {
     const now = performance.now();
-    if (this.#values && this.#hasBroken && !this.#awaitsBoundKeys) { // a further outage does not extend the wait
-      const untilMs = Math.max(this.#grace.untilMs, now + Math.min(now - this.#heardMs, GRACE_MS_MAX));
+    const silenceMs = now - this.#heardMs;
+    this.#heardMs = now;
+    // A further outage neither extends nor shortens the wait. Each pause of a busy process looks like one.
+    if (this.#values && silenceMs >= OUTAGE_MS_MIN && !this.#awaitsBoundKeys) {
+      const untilMs = Math.max(this.#grace.untilMs, now + Math.min(silenceMs, GRACE_MS_MAX));
       this.#grace = { untilMs, boundKeys: Snapshot.boundKeys(this.#values) };
     }
-    this.#heardMs = now;
-    this.#hasBroken = false;
     this.#awaitsBoundKeys = Snapshot.boundKeys(newest) < this.#grace.boundKeys && now < this.#grace.untilMs;
     this.#isCurrent = !this.#awaitsBoundKeys;
     if (!this.#isCurrent) return;
@@ -229,7 +230,6 @@ export class Cache {
     const { signal } = this.#closing;
     const onRetry = (/** @type {unknown} */ error) => {
       this.#isCurrent = false;
-      this.#hasBroken = true;
       this.#error = error;
     };
     let logged = "";

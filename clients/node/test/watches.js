@@ -112,12 +112,14 @@ test("changes begin with the call, and not with the loop", async (t) => {
   await changes.return();
 });
 
-test("a busy process sees at once that a server has left", async () => {
+test("pauses of a busy process do not extend the wait for a server that has left", async () => {
   const server = await synod.register("servers/a", "up");
   await using cache = await synod.cache("servers/");
-  const states = new Set();
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500);
-  await server.close();
-  await until(() => states.add(cache.isCurrent) && !cache.values.size);
-  assert.deepEqual([...states], [true]);
+  const left = server.close();
+  for (let step = 0; cache.values.size; step++) {
+    assert.ok(step < 10, "the cache still waits");
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2100);
+    await left;
+    await synod.get("servers/a");
+  }
 });

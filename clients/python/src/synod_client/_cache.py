@@ -21,8 +21,8 @@ OnChange = Callable[[Mapping[str, Value]], object]
 _PAUSE_SECONDS = 1
 # A watch has a message at least every second. Without one, the sidecar hangs.
 _CURRENT_SECONDS = 5
-# The longest wait for bound keys that are gone after an outage.
-_GRACE_SECONDS_MAX = 10
+# The silence that counts as an outage, and the longest wait for bound keys that are gone after one.
+_OUTAGE_SECONDS_MIN, _GRACE_SECONDS_MAX = 2, 10
 
 
 class _State(NamedTuple):
@@ -50,8 +50,7 @@ class Cache(ProcessBound):
         self._values = None if initial is ABSENT else self._initial(initial)
         self._revision = -1  # the values have all changes up to it
         self._bound = 0  # the number of their bound keys
-        self._heard = now()
-        self._has_broken = False  # since the last message. Silence is no outage, because this process may be busy
+        self._heard = math.inf
         self._awaits_bound_keys = False
         self._grace_until, self._bound_before = -math.inf, 0
         self._current_until = -math.inf
@@ -234,10 +233,10 @@ class Cache(ProcessBound):
     def _show(self, state: _State) -> None:
         """The outage that has cut this client off may also have ended the sessions of live servers."""
         silence, self._heard = now() - self._heard, now()
-        if self._has_broken and not self._awaits_bound_keys:  # a further outage does not extend the wait
+        # A further outage neither extends nor shortens the wait. Each pause of a busy process looks like one.
+        if silence >= _OUTAGE_SECONDS_MIN and not self._awaits_bound_keys:
             self._grace_until = max(self._grace_until, now() + min(silence, _GRACE_SECONDS_MAX))
             self._bound_before = self._bound
-        self._has_broken = False
         self._awaits_bound_keys = state.bound < self._bound_before and now() < self._grace_until
         if self._awaits_bound_keys:
             self._current_until = -math.inf
@@ -255,7 +254,7 @@ class Cache(ProcessBound):
             start_thread("synod-on-change", partial(self._report_all, self._on_change, first))
 
     def _interrupt(self, error: SynodError) -> None:
-        self._current_until, self._error, self._has_broken = -math.inf, error, True
+        self._current_until, self._error = -math.inf, error
 
     # For the thread of on_change, which may fall behind, and then skips views.
 

@@ -27,6 +27,8 @@ public final class Cache implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A list is current for this long without a watch, which needs as long to notice a lost quorum. */
     private static final long LISTED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** The silence that counts as an outage. A watch has a message at least every second. */
+    private static final long OUTAGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
     /** The longest wait for bound keys that are gone after an outage. */
     private static final long GRACE_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
@@ -50,8 +52,6 @@ public final class Cache implements AutoCloseable {
     private volatile Snapshot newest = view;
     private volatile boolean awaitsBoundKeys;
     private long heardNanos;
-    /** Whether a stream has ended since the last message. Silence is no outage: this process may be busy. */
-    private volatile boolean hasBroken;
     private volatile long graceUntilNanos;
     private int boundBeforeOutage;
     private volatile @Nullable ValueWatch watch;
@@ -238,8 +238,8 @@ public final class Cache implements AutoCloseable {
         if (watch == null) {
             hasFailed = false; // only lists have failed so far
         }
-        var next = new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(),
-                () -> hasBroken = true, queue);
+        var next =
+                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
         watch = next;
         locked(() -> show(listing.revision()));
         Futures.whenDone(next.opened().ended(), (nothing, failure) -> {
@@ -264,7 +264,6 @@ public final class Cache implements AutoCloseable {
                     failure.getMessage()));
         }
         hasFailed = true;
-        hasBroken = true;
         client.loop().later(() -> client.callbacks().execute(this::listAgain), isAtOnce ? 0 : RETRY_NANOS);
     }
 
@@ -281,14 +280,14 @@ public final class Cache implements AutoCloseable {
     /** The outage that has cut this client off may also have ended the sessions of live servers. */
     private void show(long at) {
         long nowNanos = client.time().nanos();
-        if (revision >= 0 && hasBroken && !awaitsBoundKeys) { // a further outage does not extend the wait
-            long leftNanos = boundBeforeOutage > 0 ? graceUntilNanos - nowNanos : 0; // nor does it shorten it
-            graceUntilNanos =
-                    nowNanos + Math.max(leftNanos, Math.min(nowNanos - heardNanos, GRACE_NANOS_MAX));
+        long silenceNanos = nowNanos - heardNanos;
+        // A further outage neither extends nor shortens the wait. Each pause of a busy process looks like one.
+        if (revision >= 0 && silenceNanos >= OUTAGE_NANOS_MIN && !awaitsBoundKeys) {
+            long leftNanos = boundBeforeOutage > 0 ? graceUntilNanos - nowNanos : 0;
+            graceUntilNanos = nowNanos + Math.max(leftNanos, Math.min(silenceNanos, GRACE_NANOS_MAX));
             boundBeforeOutage = view.boundKeys();
         }
         heardNanos = nowNanos;
-        hasBroken = false;
         if (newest.boundKeys() < boundBeforeOutage && graceUntilNanos - nowNanos > 0) {
             awaitsBoundKeys = true;
             return;

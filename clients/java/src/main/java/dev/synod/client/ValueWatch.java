@@ -19,7 +19,6 @@ final class ValueWatch implements Watch {
     private final Client client;
     private final KeyRange range;
     private final ValueListener listener;
-    private final Runnable onBroken;
     private final Callbacks.Queue queue;
     private final ResumingStream<WatchValuesRequest, WatchValuesResponse> stream;
     private final ResumingStream.Bookmarks bookmarks;
@@ -35,12 +34,7 @@ final class ValueWatch implements Watch {
     private String clusterId = "";
     private volatile boolean hasBroken;
 
-    /**
-     * @param onBroken runs when a stream has failed, after the listener has had the messages of that stream
-     */
-    ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Runnable onBroken,
-            Callbacks.Queue queue) {
-        this.onBroken = onBroken;
+    ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue) {
         this.client = client;
         this.range = range;
         this.from = from;
@@ -181,7 +175,6 @@ final class ValueWatch implements Watch {
         @Override
         public void broken(CoordinationException failure) {
             hasBroken = true; // the next stream begins at the first revision that was not reported
-            queue.add(onBroken);
         }
 
         @Override

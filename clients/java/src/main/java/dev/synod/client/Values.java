@@ -368,7 +368,7 @@ public final class Values {
     public Watch watch(KeyRange range, long fromRevision, ValueListener listener) {
         Objects.requireNonNull(range, "the range is null");
         Objects.requireNonNull(listener, "the listener is null");
-        ValueWatch watch = new ValueWatch(client(), range, fromRevision, listener, () -> {},
+        ValueWatch watch = new ValueWatch(client(), range, fromRevision, listener,
                 client().callbacks().newWatchQueue()).opened();
         Futures.whenDone(watch.ended(), (nothing, failure) -> {
             if (failure != null && !client().link().servicesHaveEnded()) {

@@ -19,6 +19,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -349,15 +350,8 @@ class WatchTest {
             StreamObserver<WatchValuesResponse> watch = stream();
             watch.onNext(begun(1));
             await().until(cache::isCurrent);
-            watch = afterOutage(watch, stopped, 4);
-            watch.onNext(bookmark(1));
-            await().until(cache::isCurrent);
-            watch = afterOutage(watch, stopped, 0); // which must not shorten the wait
-            watch.onNext(bookmark(1));
-            await().until(cache::isCurrent);
-            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(1));
+            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(4));
             watch.onNext(changes(2, deletion("a/1", 2)));
-            watch.onNext(bookmark(2));
             await().until(() -> !cache.isCurrent());
             sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
 
@@ -374,24 +368,8 @@ class WatchTest {
         }
     }
 
-    private StreamObserver<WatchValuesResponse> afterOutage(StreamObserver<WatchValuesResponse> broken,
-            SkippingTime clock, int seconds) throws InterruptedException {
-        broken.onError(Status.UNAVAILABLE.asRuntimeException());
-        clock.pauseProcess(TimeUnit.SECONDS.toNanos(seconds));
-        await().until(() -> {
-            clock.pauseProcess(TimeUnit.MILLISECONDS.toNanos(10));
-            return streams.peek() != null;
-        });
-        return stream();
-    }
-
-    private static WatchValuesResponse bookmark(long revision) {
-        return WatchValuesResponse.newBuilder().setRevision(revision)
-                .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance()).build();
-    }
-
     @Test
-    void aPauseOfTheProcessDoesNotKeepAServerInACache() throws Exception {
+    void pausesOfTheProcessDoNotExtendTheWaitForAServer() throws Exception {
         var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
         sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(1).addValues(server).build());
         var stopped = SkippingTime.stopped();
@@ -399,11 +377,15 @@ class WatchTest {
             Cache cache = busy.values().cache("a/");
             StreamObserver<WatchValuesResponse> watch = stream();
             watch.onNext(begun(1));
+            await().until(cache::isCurrent);
 
-            stopped.pauseProcess(TimeUnit.SECONDS.toNanos(3));
+            stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(2_500));
             watch.onNext(changes(2, deletion("a/1", 2)));
+            await().until(() -> !cache.isCurrent());
+            stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(2_600));
+            watch.onNext(changes(3, put("a/2", 3)));
 
-            await().until(() -> cache.values().isEmpty());
+            await().until(() -> cache.values().keySet().equals(Set.of("a/2")));
         }
     }
 
