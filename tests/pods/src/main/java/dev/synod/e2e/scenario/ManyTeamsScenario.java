@@ -10,7 +10,6 @@ import dev.synod.e2e.kubernetes.Nginx;
 import dev.synod.e2e.kubernetes.OwnCluster;
 import dev.synod.e2e.kubernetes.Page;
 import dev.synod.e2e.kubernetes.ProgramResult;
-import dev.synod.e2e.kubernetes.Scenario;
 import dev.synod.e2e.kubernetes.Stage;
 import dev.synod.e2e.kubernetes.Terminal;
 import dev.synod.e2e.kubernetes.Waiting;
@@ -39,14 +38,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  */
 @EnabledIfSystemProperty(named = "synod.e2e.own", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag(Scenario.LONG)
 final class ManyTeamsScenario extends InstalledScenario {
     private static final String STAYING = "billing";
     private static final String REMOVED = "shipping";
     private static final List<String> TEAMS = List.of(STAYING, REMOVED);
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     /** Longer than the TTL of a session. */
-    private static final Duration AWAY = Duration.ofSeconds(FULL ? 120 : 15);
+    private static final Duration AWAY = Duration.ofMinutes(2);
     /** Enough for both teams to have a part in them. */
     private static final int WRITES = 100;
     private static final int PROBES_PORT = 7_403;
@@ -122,13 +120,7 @@ final class ManyTeamsScenario extends InstalledScenario {
                     () -> run(log).toString());
             assertThat(type(log)).doesNotContain("FAULT");
         }
-
-        List<String> job = new Page(Terminal.TREE.resolve("docs/use/jobs.md")).commandsAfter("## Try it");
-        type(job.getFirst());
-        PluginSteps plugin = new PluginSteps(terminal(), cluster);
-        plugin.showTheTeams(STAYING, REMOVED);
-        plugin.showTheJob(STAYING, "billing/report", "report");
-        job.subList(1, job.size()).forEach(this::type);
+        new PluginSteps(terminal(), cluster).showTheTeams(STAYING, REMOVED);
 
         List<String> rights = page.commandsAfter("## Check the rights");
         type(rights.get(0));
@@ -150,13 +142,29 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     @Test
     @Order(2)
-    void allCertificatesAndTheirAuthorityAreReplacedAndNoSessionExpires() {
+    @Tag(LONG)
+    void theJobOfTheManualRunsInATeam() {
+        List<String> job = new Page(Terminal.TREE.resolve("docs/use/jobs.md")).commandsAfter("## Try it");
+        type(job.getFirst());
+        new PluginSteps(terminal(), cluster).showTheJob(STAYING, "billing/report", "report");
+        job.subList(1, job.size()).forEach(this::type);
+    }
+
+    @Test
+    @Order(3)
+    void aRuleLetsTheWorkloadsOfBothTeamsUseTheSameNames() {
         Moment start = Moment.now();
         for (String team : TEAMS) {
             type("kubectl -n " + team + " delete deployment worker");
             cluster.applyWorkload(team, Workloads.labelled(team, cluster.name()));
         }
         TEAMS.forEach(team -> awaitOperations(team, start));
+    }
+
+    @Test
+    @Order(4)
+    @Tag(LONG)
+    void allCertificatesAndTheirAuthorityAreReplacedAndNoSessionExpires() {
         measureFromHere();
         Moment before = Moment.now();
         String authority = authorityOf(STAYING);
@@ -176,7 +184,8 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(3)
+    @Order(5)
+    @Tag(LONG)
     void thePluginShowsTheClusterAndWritesAReportWithoutSecrets() throws IOException {
         cluster.awaitMembers(3);
         PluginSteps plugin = new PluginSteps(terminal(), cluster);
@@ -185,7 +194,8 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(4)
+    @Order(6)
+    @Tag(LONG)
     void theServiceOfTheExampleMovesToAStandbyWhenTheLeaderIsDeleted() throws IOException {
         WebExample web = new WebExample(stage(), terminal());
         web.create(spec -> spec.setReplicas(2));
@@ -210,7 +220,8 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(5)
+    @Order(7)
+    @Tag(LONG)
     void withoutTheOperatorOnlyPodsWithTheLabelAreRefused() {
         Moment before = Moment.now();
         type("kubectl -n " + OPERATORS + " scale deployment/synod-operator --replicas=0");
@@ -226,7 +237,8 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(6)
+    @Order(8)
+    @Tag(LONG)
     void withoutTheApiServerTheLeaderFailsAndBothTeamsContinue() throws Exception {
         String leader = cluster.leader();
         Runnable killLeader = cluster.processes().killer(leader, ClusterUnderTest.SIDECAR);
@@ -257,7 +269,7 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(7)
+    @Order(9)
     void aRemovedTeamIsCutOffAndTheOtherOneGetsAllLocks() {
         Map<String, String> members = cluster.podUids();
         assertThat(type(SESSIONS)).contains(REMOVED);
@@ -286,7 +298,8 @@ final class ManyTeamsScenario extends InstalledScenario {
 
     /** The same happens at the end of a restore: a new cluster with a new authority adopts volumes. */
     @Test
-    @Order(8)
+    @Order(10)
+    @Tag(LONG)
     void runningAgentsReturnToAClusterThatIsCreatedAgainAndAllowsBothTeams() {
         List<Pod> before = workloads();
         String authority = authorityOf(STAYING);
@@ -308,7 +321,8 @@ final class ManyTeamsScenario extends InstalledScenario {
     }
 
     @Test
-    @Order(9)
+    @Order(11)
+    @Tag(LONG)
     void withoutTheReleaseTheClusterAndItsTeamContinue() {
         String made = definition().uid();
         Map<String, String> members = cluster.podUids();
