@@ -36,6 +36,11 @@ export class Sidecar {
    * @type {SynodError | undefined}
    */
   #obstacle;
+  /**
+   * One for each watch that does not know yet where it begins. Writes wait for them, so that the watch reports them.
+   * @type {Set<Promise<unknown>>}
+   */
+  beginnings = new Set();
   /** Whether a sidecar has ever answered. */
   reached = false;
 
@@ -131,6 +136,11 @@ export class Sidecar {
   async call(method, request, { writes = false, deadline = performance.now() + this.timeoutMs } = {}) {
     if (this.startup.lasts) await this.startup.wait();
     const leftMs = () => this.startup.since(deadline - this.timeoutMs) + this.timeoutMs - performance.now();
+    if (writes && this.beginnings.size) {
+      const beginnings = [...this.beginnings];
+      await atMost(leftMs() / 2, Promise.allSettled(beginnings));
+      for (const each of beginnings) this.beginnings.delete(each); // a watch that is refused must not delay all writes
+    }
     const turn = event();
     if (this.#turns.queued.size >= CALLS_MAX) throw tooManyCalls();
     this.#turns.enter(turn.fire);

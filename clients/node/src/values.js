@@ -102,6 +102,7 @@ const PAGE_KEYS = 1000;
  * @property {() => boolean} isClosed
  * @property {() => Promise<void>} started resolves when the agent of the pod has connected
  * @property {() => SynodError} timedOut
+ * @property {() => Set<Promise<unknown>>} beginnings those of watches, for which writes wait
  * @property {(method: string, request: object, options?: { writes?: boolean, deadline?: number }) => Promise<any>} call
  * @property {<T>(
  *   route: string, read: (messages: AsyncIterable<any>) => AsyncIterable<T>, options: FollowOptions, position?: () => bigint,
@@ -326,7 +327,7 @@ export class Values {
    * Yields the changes under a prefix once and in order, in one batch for each revision, also after an outage, until the
    * signal aborts or the client is closed. It throws a RevisionCompacted if the cluster no longer has the next changes.
    * If it has not reached the revision before `fromRevision`, the code of the error is REVISION_FUTURE. Without
-   * `fromRevision`, this call asks the cluster at once where to begin, but cannot wait for the answer.
+   * `fromRevision`, this call asks the cluster at once where to begin. Later writes of this client wait for the answer.
    * @template O
    * @param {string} [prefix]
    * @param {Filled<O, ChangeOptions>} [options]
@@ -361,7 +362,9 @@ export class Values {
     const stream = () => this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
     if (!position.next) {
       const probe = stream();
-      await probe.next();
+      const beginning = probe.next();
+      this.#client.beginnings().add(beginning);
+      await beginning.finally(() => this.#client.beginnings().delete(beginning));
       await probe.return(); // there may never be a loop
     }
     return stream();

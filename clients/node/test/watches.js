@@ -112,6 +112,18 @@ test("changes begin with the call, and not with the loop", async (t) => {
   await changes.return();
 });
 
+test("a write does not overtake the beginning of changes", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client();
+  proxy.down = true;
+  const changes = client.changes("late");
+  await until(() => proxy.refused);
+  proxy.down = false;
+  const revision = await client.put("late", "1");
+  assert.equal((await changes.next()).value.revision, revision);
+  await changes.return();
+});
+
 test("pauses of a busy process do not extend the wait for a server that has left", async () => {
   const server = await synod.register("servers/a", "up");
   await using cache = await synod.cache("servers/");

@@ -60,3 +60,19 @@ def test_changes_report_a_write_between_the_call_and_the_loop(synod):
     revision = synod.put("answer", "1")
     assert next(changes).revision == revision
     changes.close()
+
+
+def test_a_write_does_not_overtake_the_beginning_of_changes():
+    proxy = Proxy()
+    proxy.down = True
+
+    async def first_change(client):
+        changes = client.changes_async("late")
+        until(lambda: proxy.refused)
+        proxy.down = False
+        revision = await client.put_async("late", "1")
+        assert (await asyncio.wait_for(anext(changes), PATIENCE)).revision == revision
+        await changes.aclose()
+
+    with Client(proxy.endpoint) as client:
+        asyncio.run(first_change(client))

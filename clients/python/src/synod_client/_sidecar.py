@@ -4,6 +4,7 @@ import json
 import time
 from base64 import b64encode
 from collections.abc import Iterator
+from concurrent.futures import Future, wait
 from contextlib import contextmanager, suppress
 from http.client import HTTPConnection, HTTPException, HTTPResponse
 from pathlib import Path
@@ -44,6 +45,8 @@ class Sidecar:
         self.timeout = timeout
         self.reached = False
         self.startup = Startup(endpoint)
+        # One for each watch that does not know yet where it begins. Writes wait for them, so that it reports them.
+        self.beginnings: set[Future[object]] = set()
         self._calls: list[tuple[Changes, float]] = []  # with their deadlines; the first ones run
 
     def token(self) -> str:
@@ -104,6 +107,9 @@ class Sidecar:
 
     def call(self, method: str, body: Message, deadline: float, writes: bool = False) -> Message:
         """Like `call_now()`, but it first waits for its turn."""
+        if writes and (beginnings := self.beginnings.copy()):
+            wait(beginnings, _left(deadline) / 2)
+            self.beginnings -= beginnings  # a watch that is refused must not delay all writes
         turn = (Changes(), deadline)
         try:
             self._calls.append(turn)

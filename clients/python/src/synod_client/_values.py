@@ -130,7 +130,7 @@ class ValueCalls(Calls):
         return states_async(follow(self._session(), self._path("watch", prefix), views), on_current)
 
     def changes_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Change]:
-        """Like `changes()`, for `async for`. With 0, it asks the cluster at once, but cannot wait for the answer."""
+        """Like `changes()`, for `async for`. With 0, later writes of this client wait until it has begun."""
         return _each_change(self.batches_async(prefix, from_revision=from_revision))
 
     def batches_async(self, prefix: str = "", *, from_revision: int = 0) -> AsyncGenerator[Batch]:
@@ -177,8 +177,9 @@ class ValueCalls(Calls):
                 changes = map(to_change, message.get("changes", {}).get("events", ()))
                 yield [Batch(revision, list(same)) for revision, same in groupby(changes, lambda each: each.revision)]
 
-        steps = follow(self._session(), self._path("changes", prefix), read, lambda: position)
-        return steps if from_revision else begun(steps, blocking)
+        session = self._session()
+        steps = follow(session, self._path("changes", prefix), read, lambda: position)
+        return steps if from_revision else begun(session.sidecar, steps, blocking)
 
 
 def _changes_of(batches: Generator[Batch]) -> Generator[Change]:

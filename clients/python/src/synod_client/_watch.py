@@ -14,7 +14,7 @@ from ._arguments import require_function
 from ._errors import SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
 from ._shared_watches import SharedWatches
-from ._sidecar import RETRY_SECONDS, Message
+from ._sidecar import RETRY_SECONDS, Message, Sidecar
 from ._waiting import now, start_thread
 
 # Each step has the new states of one message, if any. So it ends soon, and a cancelled task leaves no blocked thread.
@@ -117,7 +117,7 @@ def follow[State](
             time.sleep(RETRY_SECONDS)
 
 
-def begun[State](steps: Progress[State], blocking: bool) -> Progress[State]:
+def begun[State](sidecar: Sidecar, steps: Progress[State], blocking: bool) -> Progress[State]:
     """Reads the first message of a stream now, which must have no state. A loop that starts later misses nothing."""
     first = Future[object]()
 
@@ -136,6 +136,8 @@ def begun[State](steps: Progress[State], blocking: bool) -> Progress[State]:
     if blocking:
         begin()
     else:
+        sidecar.beginnings.add(first)
+        first.add_done_callback(sidecar.beginnings.discard)
         start_thread("synod-watch", begin)
     return rest()
 
