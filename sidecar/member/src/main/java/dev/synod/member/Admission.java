@@ -168,18 +168,18 @@ final class Admission {
     }
 
     private @Nullable String reasonAgainstGrowth(Growth growth, Bytes command) {
-        String reason = reasonAgainst(growth, command.length());
-        boolean passes = reason != null && fitsAsJob(growth, command);
-        if (reason == null) {
-            reason = reasonOfOtherTeams(growth, command.length());
-            passes = reason != null && isStepOfJob(command);
+        String full = reasonAgainst(growth, command.length());
+        if (full != null) {
+            return fitsAsJob(growth, command) || fitsIntoGuaranteedShare(growth, command) ? null : full;
         }
-        return passes || reason == null || fitsIntoGuaranteedShare(growth, command) ? null : reason;
+        String kept = reasonOfOtherTeams(growth, command.length());
+        boolean passes = kept == null || jobStepOf(command) != JobStep.NONE
+                || fitsIntoGuaranteedShare(growth, command);
+        return passes ? null : kept;
     }
 
-    private boolean isStepOfJob(Bytes command) {
-        return command.length() <= JOB_COMMAND_BYTES_MAX
-                && context.state().jobStepOf(command) != JobStep.NONE;
+    private JobStep jobStepOf(Bytes command) {
+        return command.length() > JOB_COMMAND_BYTES_MAX ? JobStep.NONE : context.state().jobStepOf(command);
     }
 
     /** Locks and sessions of others may have taken a part of that share, so it can reach into the reserve. */
@@ -207,16 +207,13 @@ final class Admission {
     }
 
     private boolean fitsAsJob(Growth growth, Bytes command) {
-        if (command.length() > JOB_COMMAND_BYTES_MAX) {
-            return false;
-        }
         StateMachine state = context.state();
         long memory = state.memoryBytes() + memoryUnderWay + growth.memoryBytes();
         long bytes = state.bytes() + bytesUnderWay + command.length();
         long memoryMax = Limits.memoryMax(state.bytesMax());
         double used =
                 Math.max((double) bytes / forJobs(state.bytesMax()), (double) memory / forJobs(memoryMax));
-        return switch (state.jobStepOf(command)) {
+        return switch (jobStepOf(command)) {
             case NONE -> false;
             case END -> bytes <= state.bytesMax() && memory <= memoryMax;
             case FIRST_CLAIM -> used <= 1;
