@@ -310,10 +310,9 @@ type WhoAmIResponse struct {
 	PathMode AccessMode `protobuf:"varint,6,opt,name=path_mode,json=pathMode,proto3,enum=synod.coordination.v1.AccessMode" json:"path_mode,omitempty"`
 	// The rights on ZooKeeper's port. Each prefix is the path of a node, and includes the nodes below it.
 	PathRights []*Right `protobuf:"bytes,7,rep,name=path_rights,json=pathRights,proto3" json:"path_rights,omitempty"`
-	// The client is a team without its own Synod namespace. Beside `rights`, it may use all names except those of
-	// separate teams. Calls for those, and calls for all names, are refused in every mode unless `rights` allow them.
+	// Always false, because each team has its own Synod namespace.
 	AllButTeams bool `protobuf:"varint,8,opt,name=all_but_teams,json=allButTeams,proto3" json:"all_but_teams,omitempty"`
-	// The same for the nodes on ZooKeeper's port.
+	// Always false too.
 	AllPathsButTeams bool `protobuf:"varint,9,opt,name=all_paths_but_teams,json=allPathsButTeams,proto3" json:"all_paths_but_teams,omitempty"`
 	unknownFields    protoimpl.UnknownFields
 	sizeCache        protoimpl.SizeCache

@@ -37,9 +37,7 @@ public final class WhoamiCommand implements Callable<Integer> {
                 .with("unrestricted", response.getUnrestricted()).with("mode", mode(response.getMode()))
                 .with("rights", fields(response.getRightsList()))
                 .with("pathMode", mode(response.getPathMode()))
-                .with("pathRights", fields(response.getPathRightsList()))
-                .with("allButTeams", response.getAllButTeams())
-                .with("allPathsButTeams", response.getAllPathsButTeams()),
+                .with("pathRights", fields(response.getPathRightsList())),
                 () -> text(response));
         return ExitStatus.OK.status();
     }
@@ -77,17 +75,16 @@ public final class WhoamiCommand implements Callable<Integer> {
                 : output.line(response.getClient()) + " (by " + proof(response.getProof()) + ")";
         String names = response.getUnrestricted()
                 ? "may do everything: the sidecar has no rules\n"
-                : lines("", response.getRightsList(), response.getMode(), response.getAllButTeams());
+                : lines("", response.getRightsList(), response.getMode());
         return client + '\n' + names + switch (response.getPathMode()) {
             case ACCESS_MODE_OPEN -> "ZooKeeper's port is open to all clients: it has no rules\n";
             case ACCESS_MODE_AUDIT, ACCESS_MODE_ENFORCE ->
-                    lines("on ZooKeeper's port: ", response.getPathRightsList(), response.getPathMode(),
-                            response.getAllPathsButTeams());
+                    lines("on ZooKeeper's port: ", response.getPathRightsList(), response.getPathMode());
             case ACCESS_MODE_UNSPECIFIED, UNRECOGNIZED -> "";
         };
     }
 
-    private String lines(String place, List<Right> rights, AccessMode mode, boolean allButTeams) {
+    private String lines(String place, List<Right> rights, AccessMode mode) {
         StringBuilder text = new StringBuilder();
         for (Right right : rights) {
             for (String prefix : right.getPrefixesList()) {
@@ -95,9 +92,7 @@ public final class WhoamiCommand implements Callable<Integer> {
                         .append(prefix.isEmpty() ? "every name" : output.line(prefix)).append('\n');
             }
         }
-        if (allButTeams) {
-            text.append(place).append("may use everything else that does not belong to a separate team\n");
-        } else if (rights.isEmpty()) {
+        if (rights.isEmpty()) {
             text.append(place).append("may do nothing\n");
         }
         if (mode == AccessMode.ACCESS_MODE_AUDIT) {
