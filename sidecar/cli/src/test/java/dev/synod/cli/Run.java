@@ -50,15 +50,23 @@ public record Run(int status, String out, String err) {
     /** The same with further environment variables. */
     @SuppressWarnings("LockOnNonEnclosingClassLiteral") // Children starts its commands under that lock
     public static Process inOwnProcess(List<String> line, Map<String, String> variables) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        List<String> command = new ArrayList<>(synodctl());
         command.addAll(line);
         ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
         builder.environment().putAll(variables);
         synchronized (Children.class) { // or it could inherit the mark of a command that another test starts
             return builder.start();
         }
+    }
+
+    /** The command that starts synodctl: from the distribution of the local mode, if that uses one. */
+    private static List<String> synodctl() {
+        String sidecar = System.getProperty("synod.sidecar");
+        return sidecar != null
+                ? List.of(Path.of(sidecar).resolveSibling("synodctl").toString())
+                : List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp",
+                        System.getProperty("java.class.path"), Main.class.getName());
     }
 
     /** Runs a command line with this standard output. */
