@@ -26,6 +26,8 @@ spec:
       - {clients: [application, "agent:default"], verbs: ["*"], namespace: "*"}
 """
 _forwarding = set()  # asyncio would discard the task of a silent connection
+# Built once, because each opener loads all certificate authorities of the system, which costs far more than a call.
+_direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 
 
 class Failure(Exception):
@@ -110,6 +112,11 @@ class Cluster:
         self.leader = await until("a leader", self._find_leader)
         self.home, self.away = (member for member in self.members if member != self.leader)
 
+    def close(self) -> None:
+        self.resume()
+        for process in (self._dev, *self._running.values()):
+            process.terminate()
+
     def add_agent(self, agent: Sidecar, environment: dict[str, str]) -> None:
         """The next `heal` starts it."""
         self._agents[agent] = environment
@@ -190,8 +197,7 @@ class Cluster:
     def _fetch(self, address, path, body=None):
         headers = {"Authorization": f"Bearer {self.token_file.read_text().strip()}"}
         request = urllib.request.Request(f"http://{address}/{path}", body, headers)
-        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with direct.open(request, timeout=PATIENCE_SECONDS) as response:
+        with _direct.open(request, timeout=PATIENCE_SECONDS) as response:
             return response.read().decode()
 
     async def _serves(self, sidecar):
