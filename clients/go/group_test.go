@@ -344,6 +344,8 @@ func TestGroups(t *testing.T) {
 	tests.Wait()
 	// These run alone. On a busy machine, their requests would delay the sessions of the other tests.
 	for form := range sidecars {
-		run(form, "one replica holds all shards without a loss", holdAllShards)
+		if form == "agent" || os.Getenv("ALL_PLACES") != "" { // the Python client does this at a member
+			run(form, "one replica holds all shards without a loss", holdAllShards)
+		}
 	}
 }

@@ -3,9 +3,12 @@
 import argparse
 import asyncio
 import itertools
+import multiprocessing
 import os
 import shutil
+import subprocess
 import time
+from multiprocessing.connection import Connection
 from pathlib import Path
 
 import bench
@@ -22,7 +25,7 @@ import scenarios
 import sizes
 import values
 from bank import Bank
-from cluster import Cluster, Failure, require, start
+from cluster import Cluster, Failure, Sidecar, require, start
 from contest import Contest, Round
 from counters import Counters
 from discovery import Discovery
@@ -32,12 +35,18 @@ from schedule import Schedule
 
 TEST_SECONDS_MAX = 900
 CASES_AT_ONCE = 30
+# These start first, so that none of them runs alone at the end.
+LONG_TESTS = ("python", "go", "live-page", "node")
 
 
 class Run:
-    def __init__(self, options):
-        self.options, self.work, self.logs = options, options.work, options.logs
-        self.cluster = Cluster(options.programs, self.work, self.logs)
+    """A sequence of parts, with its own cluster, drivers and folder of logs."""
+
+    def __init__(self, options: argparse.Namespace, name: str) -> None:
+        self.options, self.work, self.logs = options, options.work, options.logs / name
+        for folder in (self.work / name, self.logs):
+            folder.mkdir()
+        self.cluster = Cluster(options.programs, self.work / name, self.logs)
         self.passed = self.failed = 0
         self.holders, self.rivals = self._drivers("holder"), self._drivers("rival")
 
@@ -60,7 +69,9 @@ class Run:
             async with turns:
                 await self.report(program.name, self._test(program))
 
-        tests = [in_turn(each) for each in self._programs("tests")]
+        programs = {each.name: each for each in self._programs("tests")}
+        first = [programs.pop(name) for name in LONG_TESTS if name in programs]
+        tests = [in_turn(each) for each in (*first, *programs.values())]
         if {"python", "node", "go"} <= {driver.language for driver in self.holders}:
             tests.append(self.report("three languages share a lock", example.run(self.cluster, self.work, self.logs)))
         if (example_for_grpc := self.work / "go/grpc-example").exists():
@@ -79,7 +90,7 @@ class Run:
             require(sum(map(len, steps)) == len(chosen), f"--scenario is {chosen}; use names from scenarios.py")
         for step in filter(None, steps):
             await asyncio.gather(self.cluster.heal(), *(driver.start() for driver in self.holders + self.rivals))
-            await asyncio.gather(*map(self._scenario, step))
+            await asyncio.gather(*itertools.starmap(self._scenario, enumerate(step)))
 
     async def endings(self) -> None:
         await asyncio.gather(*(driver.start() for driver in self.holders))
@@ -125,10 +136,9 @@ class Run:
             forms["asyncio"] = forms["python"][0], "locate-async"
         for cases in locations.rounds():
             await self.cluster.heal()
-            round_, tests, places = Round(), [], list(self.cluster.places.items())
+            round_, tests = Round(), []
             for (row, (title, steps)), (column, form) in itertools.product(enumerate(cases), enumerate(forms)):
-                # By default, each case and each language meet both places, but not in all combinations.
-                for place, sidecar in places if self.options.full else [places[(row + column) % len(places)]]:
+                for place, sidecar in self._alternate(row, column, len(forms)).items():
                     case = locations.Case(self.cluster, round_, self.holders, forms[form], sidecar)
                     tests.append(self.report(f"{form} at {place}: {title}", case.run(steps)))
             await asyncio.gather(*tests)
@@ -139,14 +149,18 @@ class Run:
         forms += [("asyncio", driver, "value-async") for driver in self.holders if driver.language == "python"]
         turns = asyncio.Semaphore(CASES_AT_ONCE)
 
-        async def in_turn(name, steps, place, form, driver, verb):
+        async def in_turn(name, steps, place, sidecar, form, driver, verb):
             async with turns:
-                case = values.Case(self.cluster, driver, verb, self.cluster.places[place])
+                case = values.Case(self.cluster, driver, verb, sidecar)
                 await self.report(f"{form} at {place}: {name}", case.run(steps))
 
         for cases in values.rounds():
             await asyncio.gather(
-                *(in_turn(*case, place, *form) for case in cases for place in self.cluster.places for form in forms)
+                *(
+                    in_turn(*case, *place, *form)
+                    for (row, case), (column, form) in itertools.product(enumerate(cases), enumerate(forms))
+                    for place in self._alternate(row, column, len(forms)).items()
+                )
             )
         for kills in (False, True) if self.options.full else (False,):
             name = f"no registration is deleted when all members {'die' if kills else 'hang'} for longer than the TTL"
@@ -191,7 +205,7 @@ class Run:
         clusters = dict.fromkeys(self.holders, self.cluster)
         comparisons = [(driver, java, "Java", bench.JAVA_RATIO_MAX) for driver in self.holders if java]
         if self.options.against:
-            work, logs = self.work / "against", self.logs / "against"
+            work, logs = self.work / "against", self.options.logs / "against"
             cluster = Cluster(self.options.against, work, logs, agent_port=7510)
             await cluster.heal()
             for driver in self.holders:
@@ -213,17 +227,24 @@ class Run:
         environment = self.cluster.environment(self.cluster.home, program.name)
         environment["SYNODCTL"] = str(self.options.programs / "synodctl")
         environment["AGENT_HTTP_ENDPOINT"] = self.cluster.agent.http
+        environment["ALL_PLACES"] = "1" if self.options.full else ""
         process = start([program], log, env=environment)
         status = await asyncio.to_thread(process.wait, TEST_SECONDS_MAX)
         require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
 
-    async def _scenario(self, scenario):
+    def _alternate(self, row: int, column: int, columns: int) -> dict[str, Sidecar]:
+        """The places of a case in one language. Each case and each language meet both, but not in all combinations."""
+        places = list(self.cluster.places.items())
+        return dict(places if self.options.full or columns < len(places) else [places[(row + column) % len(places)]])
+
+    async def _scenario(self, row, scenario):
         round_, tests = Round(), []
-        for index, holder in enumerate(self.holders):
-            if holder.language not in scenarios.ONLY.get(scenario, [holder.language]):
-                continue
-            rival = self.rivals[(index + 1) % len(self.rivals)]
-            for place, sidecar in self.cluster.places.items():
+        holders = [each for each in self.holders if each.language in scenarios.ONLY.get(scenario, [each.language])]
+        alternates = any(scenario in step for step in scenarios.ALTERNATING_STEPS)
+        for column, holder in enumerate(holders):
+            rival = self.rivals[(self.holders.index(holder) + 1) % len(self.rivals)]
+            places = self._alternate(row, column, len(holders)) if alternates else self.cluster.places
+            for place, sidecar in places.items():
                 contest = Contest(self.cluster, round_, holder, rival, sidecar)
                 tests.append(self.report(f"{holder.language} at {place}: {scenario.__doc__}", contest.run(scenario)))
         for bug, (found_by, finding, *patch) in scenarios.BUGS.items():
@@ -261,19 +282,9 @@ async def _catch(contest, scenario, finding):
     raise Failure("the bug SURVIVED")
 
 
-async def main():
-    parser = argparse.ArgumentParser()
-    for folder in ("programs", "work", "logs"):
-        parser.add_argument(folder, type=Path)
-    parser.add_argument("passed", type=int)
-    parser.add_argument("failed", type=int)
-    parser.add_argument("parts", nargs="+")
-    parser.add_argument("--full", action="store_true")
-    parser.add_argument("--scenario")
-    parser.add_argument("--against", type=Path)
-    options = parser.parse_args()
-    run = Run(options)
-    for part in options.parts:
+async def _run_parts(options: argparse.Namespace, parts: list[str], counts: Connection) -> None:
+    run = Run(options, f"from-{parts[0]}")
+    for part in parts:
         began = time.monotonic()
         try:
             await run.cluster.heal()
@@ -282,10 +293,47 @@ async def main():
             run.failed += 1
             print(f"FAILED {part}: {failure}")
         print(f"{part} took {time.monotonic() - began:.0f} s", flush=True)
-    print(f"{options.passed + run.passed} passed, {options.failed + run.failed} failed", flush=True)
+    counts.send((run.passed, run.failed))
+    run.cluster.close()
+    os._exit(0)  # asyncio would wait for threads and processes
+
+
+def _run_sequence(options: argparse.Namespace, parts: list[str], counts: Connection) -> None:
+    """Its network is its own, so no other sequence can take a port or meet a filter."""
+    os.unshare(os.CLONE_NEWNET)
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+    asyncio.run(_run_parts(options, parts, counts))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser()
+    for folder in ("programs", "work", "logs"):
+        parser.add_argument(folder, type=Path)
+    parser.add_argument("passed", type=int)
+    parser.add_argument("failed", type=int)
+    parser.add_argument("sequences", nargs="+", type=str.split)
+    parser.add_argument("--full", action="store_true")
+    parser.add_argument("--scenario")
+    parser.add_argument("--against", type=Path)
+    options = parser.parse_args()
+    context, running = multiprocessing.get_context("fork"), []
+    for parts in options.sequences:
+        counts, sender = context.Pipe(duplex=False)
+        process = context.Process(target=_run_sequence, args=(options, parts, sender), daemon=True)
+        process.start()
+        sender.close()
+        running.append((parts, process, counts))
+    results = [(options.passed, options.failed)]
+    for parts, process, counts in running:
+        process.join()
+        if process.exitcode:
+            print(f"FAILED {' '.join(parts)}: the runner has ended with the status {process.exitcode}", flush=True)
+        results.append((0, 1) if process.exitcode else counts.recv())
+    passed, failed = map(sum, zip(*results, strict=True))
+    print(f"{passed} passed, {failed} failed", flush=True)
     # This is the first process of its namespace, so all others end with it.
-    os._exit(1 if options.failed + run.failed else 0)
+    os._exit(1 if failed else 0)
 
 
 if __name__ == "__main__":
-    asyncio.run(main())
+    main()

@@ -248,7 +248,7 @@ async def names(c: Contest) -> None:
 
 async def crowd(c: Contest) -> None:
     """1,000 calls wait for one lock, and hinder neither another lock nor 200 simultaneous writes"""
-    async with await c.together(asyncio.Lock):  # eight crowds at once would overload a small machine
+    async with await c.together(asyncio.Lock):  # all crowds at once would overload a small machine
         client, _, waiting = await _crowd(c, calls=1000, writes=200)
         await c.close(client)
         await waiting.wait("failed")
@@ -511,12 +511,16 @@ async def lock_again(c, client):
 
 
 # The scenarios of one step run at the same time, because their faults touch only their own connections.
-STEPS = [
+# In the first steps, a client meets the same at a member and at an agent, so the languages alternate between the two.
+ALTERNATING_STEPS = [
     [mixed],  # alone, because it has no time limit, and all processes are still slow after their start
     [errors, late, broken, session_closed, cancelled],
     [timeouts, watch],
     [one_block, block_fails, block_cancelled, candidate_closed, leader_fails, client_closed, first_job, names],
     [crowd, shared_hold],
+]
+STEPS = [
+    *ALTERNATING_STEPS,
     [cut, delayed, lost_under_work, silent, time_limit],
     [sidecar_restarted],
     [denied],

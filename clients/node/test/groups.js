@@ -28,10 +28,17 @@ function consume(client, options) {
   return { client, group, running, ended, left };
 }
 
+const places = [["a member", sidecar.httpEndpoint], ["an agent", process.env.AGENT_HTTP_ENDPOINT]];
+
 /** Runs a test at a member, and through the agent of tests/clients/run. */
-function everywhere(name, body) {
-  const places = { "a member": sidecar.httpEndpoint, "an agent": process.env.AGENT_HTTP_ENDPOINT };
-  for (const [place, endpoint] of Object.entries(places)) {
+const everywhere = (name, body) => testAt(places, name, body);
+
+/** Runs a costly test only through the agent, if there is one. The Python client does the same at a member. */
+const somewhere = (name, body) =>
+  testAt(process.env.ALL_PLACES ? places : [places.findLast(([, endpoint]) => endpoint)], name, body);
+
+function testAt(chosen, name, body) {
+  for (const [place, endpoint] of chosen) {
     test(`${name}, at ${place}`, { skip: !endpoint }, (t) => {
       const lines = logged;
       const connect = (identity, options) => {
@@ -71,7 +78,7 @@ everywhere("a new replica gets its share, and a moving shard can fence a write",
   assert.deepEqual(logged, []);
 });
 
-everywhere("one replica holds all shards, and hands them over", async (connect) => {
+somewhere("one replica holds all shards, and hands them over", async (connect) => {
   const consumer = consume(connect("a"), { shards: 1024 });
   await haveShares([consumer], [1024]);
   assert.equal((await consumer.group.replicas())[0].shards.length, 1024);

@@ -82,7 +82,8 @@ def test_a_new_replica_gets_its_share_and_a_moving_shard_can_fence_a_write(conne
     assert not caplog.records
 
 
-@everywhere
+# The clients for Go and Node do this through an agent.
+@pytest.mark.parametrize("connect", ["member", "agent"] if os.getenv("ALL_PLACES") else ["member"], indirect=True)
 def test_one_replica_holds_all_shards_and_hands_them_over(connect):
     consumer = Consumer(connect("a"), 1024)
     until(lambda: shares(consumer) == [1024])
