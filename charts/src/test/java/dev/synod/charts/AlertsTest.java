@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class AlertsTest {
     private static final String RULES = "charts/synod/files/alerts.yaml";
     private static final JsonNode CASES = yaml("charts/src/test/resources/alert-cases.yaml");
+    private static final JsonNode GROUP = yaml(RULES).at("/groups/0");
     private static final List<JsonNode> ALERTS = yaml(RULES).findParents("alert");
     /** These warn of a risk. All others report that something has stopped. */
     private static final Set<String> LATER = Set.of("SynodMembersNotScraped", "SynodCertificateExpiring",
@@ -55,8 +56,9 @@ final class AlertsTest {
 
     @Test
     void eachAlertFiresInTimeAndStaysSilentInItsCases() throws IOException {
-        List<Map<String, Object>> tests = new ArrayList<>();
+        List<String> files = new ArrayList<>();
         for (String alert : names()) {
+            List<Map<String, Object>> tests = new ArrayList<>();
             JsonNode cases = CASES.path(alert);
             assertThat(List.of(cases.path("fires"), cases.path("silent"))).as(alert)
                     .noneMatch(JsonNode::isEmpty);
@@ -67,8 +69,9 @@ final class AlertsTest {
             cases.path("fires").forEach(series -> tests.add(test(series, List.of(at(0, where),
                     at(minute, where, labels), at(minute + 10, where, labels)))));
             cases.path("silent").forEach(series -> tests.add(test(series, never(firing, minute + 10))));
+            files.add(file(alert, rulesOf(alert), tests));
         }
-        run(tests);
+        runFiles(files);
     }
 
     @Test
@@ -93,9 +96,10 @@ final class AlertsTest {
 
     @Test
     void theAlertsOfJobsGroupsAndStuckWorkHaveTheTeam() throws IOException {
-        List<Map<String, Object>> tests = new ArrayList<>();
+        List<String> files = new ArrayList<>();
         for (String alert : names()) {
             if (alert.matches("Synod(Job|Shard|Group|Work).*")) {
+                List<Map<String, Object>> tests = new ArrayList<>();
                 String teams =
                         "count by (team) (ALERTS{alertname='%s', alertstate='firing'})".formatted(alert);
                 for (JsonNode series : CASES.path(alert).path("fires")) {
@@ -103,9 +107,10 @@ final class AlertsTest {
                     tests.add(test(new ObjectMapper().readTree(ofTeam),
                             List.of(at(5, teams, "team='billing'"))));
                 }
+                files.add(file(alert, rulesOf(alert), tests));
             }
         }
-        run(tests);
+        runFiles(files);
     }
 
     @Test
@@ -124,13 +129,32 @@ final class AlertsTest {
                         .isNotEmpty().isSubsetOf(names()));
     }
 
+    /** Runs tests with all rules. */
     private void run(List<Map<String, Object>> tests) throws IOException {
+        runFiles(List.of(file("all", Chart.tree().resolve(RULES), tests)));
+    }
+
+    /** Writes the recording rules and one alert, because promtool evaluates each rule in each minute. */
+    private Path rulesOf(String alert) throws IOException {
+        List<JsonNode> rules = GROUP.path("rules").valueStream()
+                .filter(rule -> rule.has("record") || rule.path("alert").asText().equals(alert)).toList();
+        return Files.writeString(folder.resolve(alert + "-rules.yaml"),
+                Serialization.asJson(Map.of("groups", List.of(Map.of("name", "synod", "rules", rules)))));
+    }
+
+    private String file(String name, Path rules, List<Map<String, Object>> tests) throws IOException {
+        assertThat(tests).isNotEmpty();
+        String text = Serialization.asJson(Map.of("rule_files", List.of(rules.toString()), "tests", tests));
+        return Files.writeString(folder.resolve(name + "-tests.yaml"), text).toString();
+    }
+
+    private static void runFiles(List<String> files) {
         assumeTrue(Program.run("", List.of("sh", "-c", "command -v promtool")).status() == 0,
                 "promtool is missing: install the package prometheus");
-        assertThat(tests).isNotEmpty();
-        Path file = Files.writeString(folder.resolve("tests.yaml"), Serialization.asJson(
-                Map.of("rule_files", List.of(Chart.tree().resolve(RULES).toString()), "tests", tests)));
-        Program promtool = Program.run("", List.of("promtool", "test", "rules", file.toString()));
+        assertThat(files).isNotEmpty();
+        List<String> command = new ArrayList<>(List.of("promtool", "test", "rules"));
+        command.addAll(files);
+        Program promtool = Program.run("", command);
         assertThat(promtool.status()).as(promtool.out() + promtool.err()).isZero();
     }
 

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @EnabledIfSystemProperty(named = "synod.kubeconfig", matches = ".+",
         disabledReason = "charts/check --kubeconfig FILE runs it")
 final class ApiServerTest {
+    /** The tag of tests that render nothing. {@code charts/check} runs them only with the first Helm. */
+    private static final String PLAIN = "plain";
     /** Another one each time: where no controllers run, a namespace never goes. */
     private static final String NAMESPACE =
             "synod-chart-check-" + UUID.randomUUID().toString().substring(0, 8);
@@ -69,31 +73,28 @@ final class ApiServerTest {
         assertThat(kubectl.status()).as(kubectl.out() + kubectl.err()).isZero();
     }
 
-    /** Nothing is stored; unknown fields are errors. */
-    private static void taken(String manifest) {
+    /** Returns the objects as they would be stored. Nothing is stored; unknown fields are errors. */
+    private static String taken(String manifest) {
         Program kubectl = kubectl(manifest, "apply", "--namespace", NAMESPACE, "--dry-run=server",
-                "--server-side", "--force-conflicts", "--validate=strict", "-f", "-");
-        assertThat(kubectl.status()).as(kubectl.out() + kubectl.err()).isZero();
+                "--server-side", "--force-conflicts", "--validate=strict", "--output=json", "-f", "-");
+        assertThat(kubectl.status()).as(kubectl.err()).isZero();
         assertThat(kubectl.err()).isEmpty();
-    }
-
-    @Test
-    void theChartIsAccepted() {
-        taken(rendered());
+        return kubectl.out();
     }
 
     /** Otherwise Argo CD reports the release as out of sync forever. */
     @Test
-    void theApiServerStoresEveryFieldAsItIsRendered() {
-        for (String document : rendered().split("(?m)^---\\s*$", -1)) {
-            if (document.contains("\nkind: ")) {
-                Program stored = kubectl(document, "apply", "--namespace", NAMESPACE, "--dry-run=server",
-                        "--server-side", "--force-conflicts", "--output=json", "-f", "-");
-                assertThat(stored.status()).as(stored.err()).isZero();
-                JsonNode wanted = Serialization.unmarshal(document, JsonNode.class);
-                assertContains(Serialization.unmarshal(stored.out(), JsonNode.class), wanted,
-                        wanted.path("kind").asText() + " " + wanted.at("/metadata/name").asText() + ": ");
-            }
+    void theApiServerAcceptsTheChartAndStoresEveryFieldAsItIsRendered() {
+        String chart = rendered();
+        List<JsonNode> objects = Stream.of(chart.split("(?m)^---\\s*$", -1))
+                .filter(document -> document.contains("\nkind: "))
+                .map(document -> Serialization.unmarshal(document, JsonNode.class)).toList();
+        JsonNode stored = Serialization.unmarshal(taken(chart), JsonNode.class).path("items");
+        assertThat(stored).isNotEmpty().hasSameSizeAs(objects);
+        for (int i = 0; i < objects.size(); i++) {
+            JsonNode wanted = objects.get(i);
+            assertContains(stored.get(i), wanted,
+                    wanted.path("kind").asText() + " " + wanted.at("/metadata/name").asText() + ": ");
         }
     }
 
@@ -116,6 +117,7 @@ final class ApiServerTest {
     }
 
     @Test
+    @Tag(PLAIN)
     void thePlainManifestsAreAccepted() {
         for (String file : List.of("deploy/priority-class.yaml", "deploy/synod.yaml")) {
             taken(Chart.text(file).replace("synod-system", NAMESPACE));
@@ -160,6 +162,7 @@ final class ApiServerTest {
 
     @ParameterizedTest
     @MethodSource("examples")
+    @Tag(PLAIN)
     void everyExampleIsAccepted(Path example) throws IOException {
         taken(Files.readString(example));
     }
@@ -167,6 +170,7 @@ final class ApiServerTest {
     /** A pod inside a CoordinationCluster is checked when it is made; here it is made at once. */
     @ParameterizedTest
     @MethodSource("examples")
+    @Tag(PLAIN)
     void everyPodOfAnExampleMayRunWhereTheRestrictedLevelIsEnforced(Path example) {
         for (String pod : ExamplesTest.podsOf(example)) {
             taken(pod);

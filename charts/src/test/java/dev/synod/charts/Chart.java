@@ -9,12 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Runs helm on the chart. */
 final class Chart {
     /** Names helm; without it the tests that need it are left out, and {@code charts/check} fails. */
     static final String HELM = "synod.helm";
+
+    /** By the options of helm. Many tests ask for the same ones, and none changes an object. */
+    private static final Map<List<String>, Rendered> RENDERED = new ConcurrentHashMap<>();
 
     private Chart() {}
 
@@ -40,7 +45,7 @@ final class Chart {
      * options of helm.
      */
     static Rendered rendered(String... options) {
-        return renderedAs("synod", options);
+        return RENDERED.computeIfAbsent(List.of(options), _ -> renderedAs("synod", options));
     }
 
     static Rendered renderedAs(String release, String... options) {

@@ -8,6 +8,8 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Objects as they would be applied.
@@ -17,16 +19,21 @@ import java.util.List;
  */
 record Rendered(String text, List<HasMetadata> objects) {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();
+    /** By their text. Most values change neither the large definitions nor most other objects. */
+    private static final Map<String, HasMetadata> READ = new ConcurrentHashMap<>();
 
     static Rendered of(String text) {
         List<HasMetadata> objects = new ArrayList<>();
         for (String document : text.split("(?m)^---\\s*$", -1)) {
             if (document.lines().anyMatch(line -> !line.isBlank() && !line.startsWith("#"))) {
-                HasMetadata object = YAML.unmarshal(document);
-                objects.add(object);
+                objects.add(READ.computeIfAbsent(document, Rendered::read));
             }
         }
         return new Rendered(text, List.copyOf(objects));
+    }
+
+    private static HasMetadata read(String document) {
+        return YAML.unmarshal(document);
     }
 
     <T extends HasMetadata> List<T> all(Class<T> type) {
