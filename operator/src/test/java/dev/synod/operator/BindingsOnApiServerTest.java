@@ -116,6 +116,18 @@ final class BindingsOnApiServerTest {
         return client.secrets().inNamespace(namespace).withName(name).require();
     }
 
+    /** Deletes the objects of the cluster with this name and UID, because no garbage collector runs here. */
+    private static void collectGarbage(String cluster, String uid) {
+        for (Class<? extends HasMetadata> type : OWNED) {
+            var labelled = client.resources(type).inNamespace(PLATFORM).withLabel(Labels.CLUSTER, cluster);
+            for (HasMetadata object : labelled.list().getItems()) {
+                if (object.hasOwnerReferenceFor(uid)) {
+                    client.resource(object).delete();
+                }
+            }
+        }
+    }
+
     private static List<String> namespacesInThePolicy(String cluster) {
         return client.network().v1().networkPolicies().inNamespace(PLATFORM).withName(cluster).require()
                 .getSpec().getIngress().stream()
@@ -156,14 +168,18 @@ final class BindingsOnApiServerTest {
         awaitStatus(binding, "--binding again");
         Secret before = secret(TEAM, "again-binding");
 
-        client.resources(CoordinationCluster.class).inNamespace(PLATFORM).withName("again").delete();
+        var cluster = client.resources(CoordinationCluster.class).inNamespace(PLATFORM).withName("again");
+        String deleted = cluster.require().getMetadata().getUid();
+        cluster.delete();
         awaitStatus(binding, "does not exist");
-        for (Class<? extends HasMetadata> type : OWNED) { // no garbage collector runs here
-            client.resources(type).inNamespace(PLATFORM).withLabel(Labels.CLUSTER, "again").delete();
-        }
+        collectGarbage("again", deleted);
         applyCluster("again", TEAM);
 
-        awaitStatus(binding, "--binding again");
+        // A pass that began before the deletion may still create objects, for which the new cluster waits.
+        await().atMost(SOON).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            collectGarbage("again", deleted);
+            assertThat(binding.get().getStatus().problem()).contains("--binding again");
+        });
         Secret after = secret(TEAM, "again-binding");
         assertThat(after.getMetadata().getUid()).isEqualTo(before.getMetadata().getUid());
         assertThat(ClusterSecrets.trusted(after)).isNotEqualTo(ClusterSecrets.trusted(before))
