@@ -110,6 +110,11 @@ public final class Certificates {
     }
 
     private static KeyPair keys(String kind) throws GeneralSecurityException {
+        if (kind.equals("RSA")) {
+            KeyPairGenerator rsa = KeyPairGenerator.getInstance(kind);
+            rsa.initialize(2_048); // a key of the default size takes seconds
+            return rsa.generateKeyPair();
+        }
         if (!kind.startsWith("secp")) {
             return KeyPairGenerator.getInstance(kind).generateKeyPair();
         }

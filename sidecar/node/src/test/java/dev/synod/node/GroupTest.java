@@ -29,6 +29,7 @@ import dev.synod.coordination.v1.ShardState;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.coordination.v1.WatchGroupRequest;
 import dev.synod.coordination.v1.WatchGroupResponse;
+import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import io.grpc.StatusRuntimeException;
 import java.io.BufferedReader;
@@ -51,26 +52,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Groups at a real member, and through an agent. {@code GroupClaimTest} has the cases that need a clock. */
-@ParameterizedClass
-@EnumSource(Form.class)
+/**
+ * Groups at a real member, and through an agent. Cases that do not depend on the path of the calls run in one
+ * form. {@code GroupClaimTest} has the cases that need a clock.
+ */
 @Tag("whole")
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class GroupTest {
     private static final int REPLICA = 1;
     private static final int SHARD = 2;
 
     @TempDir Path folder;
 
-    @Parameter Form form = Form.MEMBER;
-
     private final List<AutoCloseable> connections = new ArrayList<>();
-    @SuppressWarnings("NullAway.Init") // a test starts it, with its own settings or by connect
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private WholeMember sidecar;
+
+    private void start(Form form) throws StartException {
+        sidecar = new WholeMember(form, folder, Map.of());
+    }
 
     @AfterEach
     void stop() throws Exception {
@@ -81,9 +87,6 @@ final class GroupTest {
     }
 
     private HoldLines connect(String identity, String... headers) throws Exception {
-        if (sidecar == null) {
-            sidecar = new WholeMember(form, folder, Map.of());
-        }
         var client = new HoldLines(sidecar.ports().ofHttp(), headers);
         connections.add(client);
         return client.open(identity);
@@ -133,8 +136,10 @@ final class GroupTest {
                         .build());
     }
 
-    @Test
-    void aReplicaThatLeavesKeepsItsShardUntilItsWorkHasEnded() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aReplicaThatLeavesKeepsItsShardUntilItsWorkHasEnded(Form form) throws Exception {
+        start(form);
         HoldLines old = join(connect("old"), "orders", "0");
         JsonObject first = old.next("granted");
         HoldLines next = join(connect("new"), "orders", "");
@@ -159,6 +164,7 @@ final class GroupTest {
 
     @Test
     void aFailureIsShownAndTheWorkStartsAgain() throws Exception {
+        start(Form.AGENT);
         HoldLines client = join(connect("web"), "orders", "0");
         long token = client.granted(SHARD);
 
@@ -179,8 +185,10 @@ final class GroupTest {
                 .getShardsList();
     }
 
-    @Test
-    void aPausedShardStopsAndStartsOnlyWhenItIsResumed() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aPausedShardStopsAndStartsOnlyWhenItIsResumed(Form form) throws Exception {
+        start(form);
         HoldLines client = join(connect("web"), "orders", "0");
         long token = client.granted(SHARD);
 
@@ -202,6 +210,7 @@ final class GroupTest {
 
     @Test
     void retriesEndBackoffsThatTogetherWouldOutlastTheTest() throws Exception {
+        start(Form.AGENT);
         HoldLines client = join(connect("web"), "orders", "0");
         for (int round = 1; round <= 12; round++) {
             int failures = round;
@@ -218,6 +227,7 @@ final class GroupTest {
 
     @Test
     void aGroupWhoseReplicasHaveDiedIsStillShown() throws Exception {
+        start(Form.AGENT);
         HoldLines client = join(connect("web"), "orders", "0");
         client.granted(SHARD);
 
@@ -233,8 +243,10 @@ final class GroupTest {
                 .containsExactly("default/orders");
     }
 
-    @Test
-    void aReplicaThatLeavesAtOnceIsNotTakenForDead() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aReplicaThatLeavesAtOnceIsNotTakenForDead(Form form) throws Exception {
+        start(form);
         HoldLines client = connect("web");
         client.hold(REPLICA, "'group':{'name':'orders','shards':1024,'maxShards':1,'previousShards':[0]}");
         client.granted(REPLICA);
@@ -249,6 +261,7 @@ final class GroupTest {
 
     @Test
     void replicasWithTheSameIdentityAndValueAreMarked() throws Exception {
+        start(Form.MEMBER);
         for (String identity : List.of("other", "web", "web")) {
             join(connect(identity), "orders", "");
         }
@@ -259,6 +272,7 @@ final class GroupTest {
 
     @Test
     void anActionThatIsImpossibleAndAWriteToAPlanAreRefused() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = join(connect("web"), "orders", "0");
         client.granted(SHARD);
         client.hold(3, "'group':{'name':'listed'}");
@@ -277,8 +291,10 @@ final class GroupTest {
                 .hasMessageContaining("records of");
     }
 
-    @Test
-    void aBrokenLockEndsTheHoldOfItsShardOnly() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aBrokenLockEndsTheHoldOfItsShardOnly(Form form) throws Exception {
+        start(form);
         HoldLines client = join(connect("web"), "orders", "0");
         String lock = client.next("granted").get("lock").getAsString();
 
@@ -293,6 +309,7 @@ final class GroupTest {
 
     @Test
     void aReplicaJoinsAndTakesOverWhenValuesAreRefused() throws Exception {
+        start(Form.MEMBER);
         HoldLines old = join(connect("old"), "orders", "0");
         old.granted(SHARD);
         int key = 0;
@@ -312,6 +329,7 @@ final class GroupTest {
 
     @Test
     void oneReplicaHoldsAllShardsAndLeavesNothingBehind() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect("web");
         client.hold(REPLICA, "'group':{'name':'orders','shards':1024}");
         client.granted(REPLICA);
@@ -334,8 +352,10 @@ final class GroupTest {
                 .listLocks(ListLocksRequest.getDefaultInstance()).getLocksList()).isEmpty();
     }
 
-    @Test
-    void allWatchesOfTwoGroupsSeeTheEndOfAReplica() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void allWatchesOfTwoGroupsSeeTheEndOfAReplica(Form form) throws Exception {
+        start(form);
         HoldLines client = connect("web");
         List<String> names = List.of("a", "b");
         for (int i = 0; i < names.size(); i++) {
@@ -360,6 +380,7 @@ final class GroupTest {
 
     @Test
     void groupsAreListedInPagesWithoutOtherValuesUnderTheirPrefix() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect("web");
         int id = 0;
         for (String name : List.of("a", "a/replica-x", "b", "c")) {
@@ -379,6 +400,7 @@ final class GroupTest {
 
     @Test
     void manyOtherValuesEndAPageInsteadOfStallingTheMember() throws Exception {
+        start(Form.MEMBER);
         join(connect("web"), "b", "0");
         for (int i = 0; i < 300; i++) {
             sidecar.store("_synod-group/a/other-" + i, new byte[1]);
@@ -399,6 +421,7 @@ final class GroupTest {
 
     @Test
     void aClientThatJoinsManyLargeGroupsIsLimitedByTheMemoryForHolds() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect("web");
         String name = "g".repeat(180);
         for (int id = 1; id <= 4; id++) {
@@ -415,6 +438,7 @@ final class GroupTest {
 
     @Test
     void badSettingsAreRefusedWithTheirLimits() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = join(connect("web"), "joined", "0");
         client.granted(SHARD);
         Map<String, String> refusals = Map.of(
@@ -434,8 +458,9 @@ final class GroupTest {
         }
     }
 
-    @Test
-    void aReplicaNeedsTheRightsToReadWriteAndHoldItsGroup() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aReplicaNeedsTheRightsToReadWriteAndHoldItsGroup(Form form) throws Exception {
         Path tokens = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(tokens.resolve("billing"), "of-billing");
         Path rules = Files.writeString(folder.resolve("rules"), """

@@ -15,12 +15,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The stream {@code Hold} while sidecars fail or stop. */
 @Tag("whole")
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class HoldFailoverTest {
     @TempDir Path folder;
 

@@ -18,6 +18,7 @@ import dev.synod.coordination.v1.Lock;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.SessionServiceGrpc;
 import dev.synod.coordination.v1.TransferLeadershipRequest;
+import dev.synod.node.core.StartException;
 import dev.synod.node.front.grpc.Received;
 import dev.synod.node.rpc.CallLimits;
 import dev.synod.node.settings.Setting;
@@ -40,23 +41,28 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The stream {@code Hold} at a real member, and through an agent. */
-@ParameterizedClass
-@EnumSource(Form.class)
+/**
+ * The stream {@code Hold} at a real member, and through an agent. Both run the same code for the stream, so
+ * its checks of lines and its memory are tested in one form.
+ */
 @Tag("whole")
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class HoldTest {
     @TempDir Path folder;
 
-    @Parameter Form form = Form.MEMBER;
-
     private final List<HoldLines> clients = new ArrayList<>();
-    @SuppressWarnings("NullAway.Init") // a test starts it, with its own settings or by connect
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private WholeMember sidecar;
+
+    private void start(Form form) throws StartException {
+        sidecar = new WholeMember(form, folder, Map.of());
+    }
 
     @AfterEach
     void stop() throws IOException {
@@ -67,9 +73,6 @@ final class HoldTest {
     }
 
     private HoldLines connect(String... headers) throws Exception {
-        if (sidecar == null) {
-            sidecar = new WholeMember(form, folder, Map.of());
-        }
         clients.add(new HoldLines(sidecar.ports().ofHttp(), headers));
         return clients.getLast();
     }
@@ -86,6 +89,7 @@ final class HoldTest {
 
     @Test
     void theSmallestNumberOfPermitsOfTheHoldersApplies() throws Exception {
+        start(Form.AGENT);
         HoldLines old = connect().open("old");
         old.hold(1, "'lock':'pool','permits':2");
         old.granted(1);
@@ -103,8 +107,10 @@ final class HoldTest {
         next.granted(3);
     }
 
-    @Test
-    void eachHoldIsAnOwnerOfItsOwn() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void eachHoldIsAnOwnerOfItsOwn(Form form) throws Exception {
+        start(form);
         HoldLines client = connect().open("web");
         assertThat(client.ping()).isPositive().isLessThan(3_600);
         client.hold(1, "'lock':'a'");
@@ -138,8 +144,9 @@ final class HoldTest {
         assertThat(lock("a").getHoldersList()).isEmpty();
     }
 
-    @Test
-    void clientsThatLeaveWhileTheirSessionsOpenDoNotStopTheSidecar() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void clientsThatLeaveWhileTheirSessionsOpenDoNotStopTheSidecar(Form form) throws Exception {
         // A member uses epoll only if it has no Unix socket.
         sidecar = new WholeMember(form, folder, Map.of(Setting.NATIVE_SOCKET, ""));
         for (int i = 0; i < 20; i++) {
@@ -151,8 +158,10 @@ final class HoldTest {
         assertThat(connect().open("next").ping()).isPositive();
     }
 
-    @Test
-    void aCandidateWaitsLeadsAndLeavesAfterATransfer() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aCandidateWaitsLeadsAndLeavesAfterATransfer(Form form) throws Exception {
+        start(form);
         HoldLines first = connect().open("web@0");
         HoldLines second = connect().open("web@1");
         var elections = ElectionServiceGrpc.newBlockingStub(sidecar.channel);
@@ -178,8 +187,10 @@ final class HoldTest {
         assertThat(elections.listCandidates(candidates).getElection().hasLeader()).isFalse();
     }
 
-    @Test
-    void aBrokenLockAndAClosedSessionAreReportedOnce() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aBrokenLockAndAClosedSessionAreReportedOnce(Form form) throws Exception {
+        start(form);
         HoldLines client = connect().open("web");
         client.hold(1, "'lock':'a'");
         client.granted(1);
@@ -195,8 +206,10 @@ final class HoldTest {
         assertThat(client.error()).startsWith("SESSION_EXPIRED");
     }
 
-    @Test
-    void holdsThatAreDroppedAsTheyAreGrantedLeaveNothing() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void holdsThatAreDroppedAsTheyAreGrantedLeaveNothing(Form form) throws Exception {
+        start(form);
         HoldLines client = connect().open("web");
         for (int id = 1; id <= 200; id++) {
             client.hold(id, id % 4 == 0 ? "'election':'a'" : "'lock':'a'");
@@ -217,8 +230,10 @@ final class HoldTest {
                 .getLeader(GetLeaderRequest.newBuilder().setName("a").build()).hasLeader()).isFalse();
     }
 
-    @Test
-    void onlyTheEndOfADirectConnectionEndsASessionBeforeItsTtl() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void onlyTheEndOfADirectConnectionEndsASessionBeforeItsTtl(Form form) throws Exception {
+        start(form);
         HoldLines proxied = connect().open("proxied", "3600s", false);
         HoldLines refused = connect().open("refused");
         HoldLines direct = connect().open("direct");
@@ -239,13 +254,16 @@ final class HoldTest {
                 .containsExactly("proxied", "refused");
     }
 
-    @Test
-    void aClientThatStopsItsPingsLosesItsSession() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aClientThatStopsItsPingsLosesItsSession(Form form) throws Exception {
+        start(form);
         assertThat(connect().open("hung", "1s", true).error()).startsWith("SESSION_EXPIRED");
     }
 
     @Test
     void anInvalidHoldEndsAloneAndAnInvalidMessageEndsTheStream() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         Map<String, String> holds = Map.of("'lock':'a:b'", "NAME_INVALID", "'election':''", "NAME_INVALID",
                 "'wait':'1s'", "ARGUMENT_INVALID", "'lock':'a','wait':'-1s'", "ARGUMENT_INVALID",
@@ -270,8 +288,9 @@ final class HoldTest {
         assertThat(connect("Origin: http://localhost").status).contains("403");
     }
 
-    @Test
-    void aChangedTokenIsNeededForNewHoldsAndCostsNoOldOne() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aChangedTokenIsNeededForNewHoldsAndCostsNoOldOne(Form form) throws Exception {
         Path token = Files.writeString(folder.resolve("token"), "first");
         sidecar = new WholeMember(form, folder, Map.of(Setting.TOKEN_FILE, token.toString()));
         assertThat(connect().status).contains("401");
@@ -292,8 +311,9 @@ final class HoldTest {
         assertThat(client.ended(1)).startsWith("DROPPED");
     }
 
-    @Test
-    void aHoldNeedsTheRightToHoldItsName() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aHoldNeedsTheRightToHoldItsName(Form form) throws Exception {
         Path tokens = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(tokens.resolve("web"), "of-web");
         Path rules = Files.writeString(folder.resolve("rules"),
@@ -310,8 +330,9 @@ final class HoldTest {
         client.granted(3);
     }
 
-    @Test
-    void aClientNeedsNoRightToCloseItsSession() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aClientNeedsNoRightToCloseItsSession(Form form) throws Exception {
         Path tokens = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(tokens.resolve("web"), "of-web");
         Path rules = Files.writeString(folder.resolve("rules"),
@@ -325,6 +346,7 @@ final class HoldTest {
 
     @Test
     void theLargestValueAndTokenFitIntoALine() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect().open("web");
         String hold = "'election':'a','value':'%s','bearerToken':'%s'";
         String value = Base64.getEncoder().encodeToString(new byte[4_096]);
@@ -337,6 +359,7 @@ final class HoldTest {
 
     @Test
     void partialLinesShareTheMemoryForRequests() throws Exception {
+        start(Form.MEMBER);
         HoldLines small = connect().open("small");
         List<HoldLines> stalled = new ArrayList<>();
         for (int i = 0; i < 130; i++) { // the memory is enough for 128
@@ -376,6 +399,7 @@ final class HoldTest {
 
     @Test
     void theHoldsOfAllStreamsShareALimitedMemory() throws Exception {
+        start(Form.AGENT);
         HoldLines greedy = connect().open("greedy");
         int fitting = fill(greedy);
         HoldLines other = connect().open("other");
@@ -393,6 +417,7 @@ final class HoldTest {
 
     @Test
     void holdsOfOneKindLeaveRoomForTheOtherKinds() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         int id = fill(client) + 1;
 
@@ -402,8 +427,10 @@ final class HoldTest {
         }
     }
 
-    @Test
-    void boundKeysLeaveRoomForACandidate() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void boundKeysLeaveRoomForACandidate(Form form) throws Exception {
+        start(form);
         HoldLines client = connect().open("web");
         int id = 0;
         while (id <= CallLimits.DEFAULT.watchesMax()) {
@@ -417,6 +444,7 @@ final class HoldTest {
 
     @Test
     void anUnchangedTokenCountsOnce() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         for (int id = 1; id <= 150; id++) {
             client.hold(id, "'lock':'a','shared':true,'bearerToken':'" + "t".repeat(16_000) + "'");
@@ -426,6 +454,7 @@ final class HoldTest {
 
     @Test
     void theSidecarStopsReadingFromAClientThatDoesNotRead() throws Exception {
+        start(Form.MEMBER);
         HoldLines stalled = connect().open("stalled");
         HoldLines other = connect().open("other");
         stalled.socket.setSendBufferSize(16 << 10);
@@ -456,8 +485,10 @@ final class HoldTest {
         }
     }
 
-    @Test
-    void aPodWith64WorkersFitsTheLimits() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aPodWith64WorkersFitsTheLimits(Form form) throws Exception {
+        start(form);
         List<HoldLines> workers = new ArrayList<>();
         for (int i = 0; i < 64; i++) {
             workers.add(connect().open("worker-" + i));
@@ -482,9 +513,10 @@ final class HoldTest {
         }
     }
 
-    @Test
-    void overGrpcCompletingTheStreamClosesTheSession() throws Exception {
-        sidecar = new WholeMember(form, folder, Map.of());
+    @ParameterizedTest
+    @EnumSource
+    void overGrpcCompletingTheStreamClosesTheSession(Form form) throws Exception {
+        start(form);
         var received = new Received<HoldResponse>();
         StreamObserver<HoldRequest> requests = HoldServiceGrpc.newStub(sidecar.channel).hold(received);
         requests.onNext(HoldRequest.newBuilder().setOpen(HoldRequest.Open.newBuilder()

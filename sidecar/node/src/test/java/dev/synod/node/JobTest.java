@@ -25,6 +25,7 @@ import dev.synod.coordination.v1.OverviewServiceGrpc;
 import dev.synod.coordination.v1.PutValueRequest;
 import dev.synod.coordination.v1.ValueServiceGrpc;
 import dev.synod.job.JobRecord;
+import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -46,26 +47,31 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Jobs at a real member, and through an agent. {@code JobClaimTest} has the cases that need a clock. */
-@ParameterizedClass
-@EnumSource(Form.class)
+/**
+ * Jobs at a real member, and through an agent. Cases that do not depend on the path of the calls run in one
+ * form. {@code JobClaimTest} has the cases that need a clock.
+ */
 @Tag("whole")
 @Timeout(180)
+@Execution(ExecutionMode.CONCURRENT)
 final class JobTest {
     /** Its latest time is always due, and the next one is far away. */
     private static final String RARELY = "'schedule':'@every 8784h'";
 
     @TempDir Path folder;
 
-    @Parameter Form form = Form.MEMBER;
-
     private final List<HoldLines> clients = new ArrayList<>();
-    @SuppressWarnings("NullAway.Init") // a test starts it, with its own settings or by connect
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private WholeMember sidecar;
+
+    private void start(Form form) throws StartException {
+        sidecar = new WholeMember(form, folder, Map.of());
+    }
 
     @AfterEach
     void stop() throws IOException {
@@ -76,9 +82,6 @@ final class JobTest {
     }
 
     private HoldLines connect(String... headers) throws Exception {
-        if (sidecar == null) {
-            sidecar = new WholeMember(form, folder, Map.of());
-        }
         clients.add(new HoldLines(sidecar.ports().ofHttp(), headers));
         return clients.getLast();
     }
@@ -149,8 +152,10 @@ final class JobTest {
         return MetricsDocumentTest.scrapeNames(sidecar.node);
     }
 
-    @Test
-    void aWaitingClientRunsEachTimeAndItsRunsAreListed() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aWaitingClientRunsEachTimeAndItsRunsAreListed(Form form) throws Exception {
+        start(form);
         HoldLines client = connect();
         client.send("{'open':{'identity':'web-0','ttl':'3600s'}}");
         assertThat(client.next("opened").get("jobs").getAsBoolean()).isTrue();
@@ -180,6 +185,7 @@ final class JobTest {
 
     @Test
     void aTimeStartsOnceAlsoIfTheJobIsDeletedDuringItsRun() throws Exception {
+        start(Form.AGENT);
         HoldLines first = connect().open("web-0");
         HoldLines second = connect().open("web-1");
         once(first, "report");
@@ -200,6 +206,7 @@ final class JobTest {
 
     @Test
     void aRunThatWasNotStartedGoesToAnotherClient() throws Exception {
+        start(Form.MEMBER);
         run(connect().open("web-0"), "report", "NOT_STARTED");
         run(connect().open("web-1"), "report", "SUCCEEDED");
 
@@ -208,6 +215,7 @@ final class JobTest {
 
     @Test
     void aRunIsLostWithItsLastClientAndTheMetricShowsIt() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("billing-0");
         run(client, "fine", "SUCCEEDED");
         once(client, "report");
@@ -224,6 +232,7 @@ final class JobTest {
 
     @Test
     void theValuesOfOneTeamHideNoFailedJobOfAnother() throws Exception {
+        start(Form.MEMBER);
         run(connect().open("shop-0"), "shop/report", "FAILED");
         for (int i = 0; i < 10; i++) {
             sidecar.store("_synod-job/billing/" + i, new byte[1_000_000]);
@@ -242,6 +251,7 @@ final class JobTest {
 
     @Test
     void breakingTheLockEndsAHungRunAndAWaitingClientRepeatsIt() throws Exception {
+        start(Form.AGENT);
         String job = "'job':{'name':'report',%s,'attempts':2}".formatted(RARELY);
         HoldLines hung = connect().open("web-0");
         HoldLines waiting = connect().open("web-1");
@@ -278,6 +288,7 @@ final class JobTest {
 
     @Test
     void aStoppedRunKeepsItsLockUntilItsClientDropsIt() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect().open("web");
         trigger(client, ",'jobControl':true");
 
@@ -306,8 +317,10 @@ final class JobTest {
         return line.getAsJsonObject(kind);
     }
 
-    @Test
-    void aClientThatAnswersWakeGetsItsRunAndItsStopWithoutAPing() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aClientThatAnswersWakeGetsItsRunAndItsStopWithoutAPing(Form form) throws Exception {
+        start(form);
         HoldLines client = connectWakeful();
         client.hold(1, "'job':{'name':'@other/tick','schedule':'@every 2s'},'jobControl':true");
 
@@ -320,6 +333,7 @@ final class JobTest {
 
     @Test
     void aClientThatDoesNotAnswerWakeLeavesTheRunToAnother() throws Exception {
+        start(Form.MEMBER);
         String job = "'job':{'name':'tick','schedule':'@every 2s'}";
         HoldLines frozen = connectWakeful();
         frozen.hold(1, job);
@@ -340,7 +354,7 @@ final class JobTest {
                 container:billing read,write,hold default/billing/
                 agent:default     read,write,hold default/billing/
                 """);
-        sidecar = new WholeMember(form, folder,
+        sidecar = new WholeMember(Form.AGENT, folder,
                 Map.of(Setting.CLIENT_TOKENS, tokens.toString(), Setting.ACCESS_FILE, rules.toString()));
         Channel billing = withToken("of-billing");
         HoldLines client = connectWakeful("Authorization: Bearer of-billing");
@@ -370,6 +384,7 @@ final class JobTest {
 
     @Test
     void aForcedStopFreesTheLockOfARunThatDoesNotEnd() throws Exception {
+        start(Form.AGENT);
         for (String fields : List.of(",'jobControl':true", "")) {
             HoldLines client = connect().open("web");
             trigger(client, fields);
@@ -388,6 +403,7 @@ final class JobTest {
 
     @Test
     void theLeaderRemovesWhatADeletedJobHasLeft() throws Exception {
+        start(Form.MEMBER);
         run(connect().open("web"), "recent", "SUCCEEDED");
         delete(sidecar.channel, "recent");
         sidecar.store("_synod-job/old", "synod-job 1\n\t\t3600\t0\t\t86400\t0".getBytes(UTF_8));
@@ -401,6 +417,7 @@ final class JobTest {
 
     @Test
     void anInvalidJobIsRefusedWithItsCause() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         Map<String, String> jobs = Map.of("'name':'a','schedule':'0 0 3 * * *'}", "has 6 fields",
                 "'name':'a','schedule':'@daily','zone':'Mars'}", "\"Mars\" is unknown",
@@ -419,6 +436,7 @@ final class JobTest {
 
     @Test
     void aForeignValueStopsItsJobUntilItIsDeleted() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         sidecar.store("_synod-job/report", "mine".getBytes(UTF_8));
 
@@ -432,6 +450,7 @@ final class JobTest {
 
     @Test
     void noRunStartsInAFullState() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect().open("web");
         int key = 0;
         for (int bytes = 1 << 20; bytes > 16;) {
@@ -449,6 +468,7 @@ final class JobTest {
 
     @Test
     void jobsAreListedInPagesAndShownInTheOverviewWithTheirNamespaces() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect().open("web");
         for (String name : List.of("b/1", "a/2", "a/1")) {
             run(client, name, "SUCCEEDED");
@@ -471,8 +491,9 @@ final class JobTest {
         assertThat(inOverview(sidecar.channel, "default/b")).containsExactly("default/b/1");
     }
 
-    @Test
-    void theRuleForAPrefixCoversItsJobsAndNoOthers() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void theRuleForAPrefixCoversItsJobsAndNoOthers(Form form) throws Exception {
         Path tokens = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(tokens.resolve("billing"), "of-billing");
         Files.writeString(tokens.resolve("sales"), "of-sales");

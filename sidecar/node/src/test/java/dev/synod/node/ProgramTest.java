@@ -1,6 +1,7 @@
 package dev.synod.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.synod.admin.v1.ActivateRequest;
@@ -12,6 +13,7 @@ import dev.synod.admin.v1.InitialState;
 import dev.synod.admin.v1.MemberStatus;
 import dev.synod.admin.v1.Phase;
 import dev.synod.node.core.ExitCode;
+import dev.synod.node.core.StartException;
 import dev.synod.node.testing.PortBlock;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -78,6 +80,10 @@ final class ProgramTest {
         return process;
     }
 
+    private Node startInThisJvm() throws StartException {
+        return Node.start(Cluster.settings(folder.resolve("volume"), "m"), (code, message, cause) -> {});
+    }
+
     private String log(int process) throws IOException {
         return Files.readString(folder.resolve("log-" + process));
     }
@@ -132,16 +138,18 @@ final class ProgramTest {
 
     @Test
     void aSecondProcessOnTheSameVolumeIsRefused() throws Exception {
-        start();
-        awaitProbe("/healthz/started");
-        assertRefused(start(), ExitCode.FOLDER_REFUSED, "is in use by process");
+        try (Node _ = startInThisJvm()) {
+            assertRefused(start(), ExitCode.FOLDER_REFUSED, "is in use by process");
+        }
     }
 
     @Test
     void aFolderWithOtherFilesIsRefused() throws Exception {
         Files.createDirectories(folder.resolve("volume"));
         Files.writeString(folder.resolve("volume").resolve("thesis.txt"), "mine");
-        assertRefused(start(), ExitCode.FOLDER_REFUSED, "thesis.txt", "name an empty folder");
+        assertThatThrownBy(this::startInThisJvm).hasMessageContainingAll("thesis.txt", "name an empty folder")
+                .isInstanceOfSatisfying(StartException.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo(ExitCode.FOLDER_REFUSED));
     }
 
     @Test

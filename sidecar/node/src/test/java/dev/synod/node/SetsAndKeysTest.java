@@ -12,6 +12,7 @@ import dev.synod.coordination.v1.GetValueResponse;
 import dev.synod.coordination.v1.Lock;
 import dev.synod.coordination.v1.LockServiceGrpc;
 import dev.synod.coordination.v1.ValueServiceGrpc;
+import dev.synod.node.core.StartException;
 import dev.synod.node.settings.Setting;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -28,23 +29,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sets of locks and bound keys in the stream {@code Hold}, at a real member and through an agent. */
-@ParameterizedClass
-@EnumSource(Form.class)
 @Tag("whole")
 @Timeout(180)
 final class SetsAndKeysTest {
     @TempDir Path folder;
 
-    @Parameter Form form = Form.MEMBER;
-
     private final List<HoldLines> clients = new ArrayList<>();
-    @SuppressWarnings("NullAway.Init") // a test starts it, with its own settings or by connect
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private WholeMember sidecar;
+
+    private void start(Form form) throws StartException {
+        sidecar = new WholeMember(form, folder, Map.of());
+    }
 
     @AfterEach
     void stop() throws IOException {
@@ -55,9 +55,6 @@ final class SetsAndKeysTest {
     }
 
     private HoldLines connect(String... headers) throws Exception {
-        if (sidecar == null) {
-            sidecar = new WholeMember(form, folder, Map.of());
-        }
         clients.add(new HoldLines(sidecar.ports().ofHttp(), headers));
         return clients.getLast().open("web");
     }
@@ -88,6 +85,7 @@ final class SetsAndKeysTest {
 
     @Test
     void aSetIsAcquiredInTheOrderOfItsNamesAndAWaitThatEndsLeavesNothingHeld() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect();
         client.hold(1, "'lock':'b'");
         client.granted(1);
@@ -115,6 +113,7 @@ final class SetsAndKeysTest {
 
     @Test
     void theOtherLocksOfASetStayHeldAfterALossUntilTheWorkHasEnded() throws Exception {
+        start(Form.AGENT);
         HoldLines client = connect();
         client.hold(1, set("b", "a", "b"));
         JsonObject tokens = client.next("granted").getAsJsonObject("fencingTokens");
@@ -133,6 +132,7 @@ final class SetsAndKeysTest {
 
     @Test
     void aSetHasOneToSixteenValidNames() throws Exception {
+        start(Form.MEMBER);
         HoldLines client = connect();
         String[] names = IntStream.range(0, 17).mapToObj("%0248d"::formatted).toArray(String[]::new);
         for (String wrong : List.of("'locks':{}", set(names), set("a") + ",'permits':2")) {
@@ -148,8 +148,10 @@ final class SetsAndKeysTest {
         }
     }
 
-    @Test
-    void aKeyExistsUntilItsHoldOrItsSessionEnds() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aKeyExistsUntilItsHoldOrItsSessionEnds(Form form) throws Exception {
+        start(form);
         HoldLines client = connect();
         client.hold(1, "'key':'k','value':'MQ=='");
         assertThat(client.granted(1)).isEqualTo(value("k").getValue().getModRevision());
@@ -169,8 +171,10 @@ final class SetsAndKeysTest {
         assertThat(value("k").getFound()).isFalse();
     }
 
-    @Test
-    void theHoldOfAKeyEndsWhenAnotherWriteChangesIt() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void theHoldOfAKeyEndsWhenAnotherWriteChangesIt(Form form) throws Exception {
+        start(form);
         HoldLines first = connect();
         HoldLines second = connect();
         first.hold(1, "'key':'k'");
@@ -185,8 +189,9 @@ final class SetsAndKeysTest {
         assertThat(second.ended(1)).startsWith("DELETED");
     }
 
-    @Test
-    void aRefusedSetOrKeyLeavesNothingBehind() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aRefusedSetOrKeyLeavesNothingBehind(Form form) throws Exception {
         Path tokens = Files.createDirectory(folder.resolve("clients"));
         Files.writeString(tokens.resolve("web"), "of-web");
         Path rules = Files.writeString(folder.resolve("rules"), """

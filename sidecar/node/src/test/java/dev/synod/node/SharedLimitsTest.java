@@ -37,31 +37,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One client fills a limit of a real member, directly or through an agent, and others are still served. */
 @Tag("whole")
 @Timeout(300)
-@ParameterizedClass
-@EnumSource(Form.class)
 final class SharedLimitsTest {
     @TempDir Path folder;
     private final List<ManagedChannel> channels = new ArrayList<>();
-    private final Form form;
+    @SuppressWarnings("NullAway.Init") // each test starts it
     private WholeMember member;
 
-    SharedLimitsTest(Form form) {
-        this.form = form;
-    }
-
-    @BeforeEach
-    void start() throws StartException {
+    private void start(Form form) throws StartException {
         member = new WholeMember(form, folder, 1);
     }
 
@@ -126,8 +118,10 @@ final class SharedLimitsTest {
         assertThat(Shown.of((Throwable) first).reason()).isEqualTo("OVERLOADED");
     }
 
-    @Test
-    void largeRequestsThatWaitForALockLeaveMemoryForOthersAndForTheRelease() {
+    @ParameterizedTest
+    @EnumSource
+    void largeRequestsThatWaitForALockLeaveMemoryForOthersAndForTheRelease(Form form) throws Exception {
+        start(form);
         ManagedChannel greedy = connect(member.ports());
         AttachedSession session = WholeMember.session(greedy);
         long token = lock(greedy, session, "taken");
@@ -163,8 +157,10 @@ final class SharedLimitsTest {
         return greedy;
     }
 
-    @Test
-    void readsOfAFutureRevisionLeavePlacesForOthersAndEndWithTheirClient() {
+    @ParameterizedTest
+    @EnumSource
+    void readsOfAFutureRevisionLeavePlacesForOthersAndEndWithTheirClient(Form form) throws Exception {
+        start(form);
         waitForTheFuture().shutdownNow();
         await().atMost(Cluster.PATIENCE).until(() -> member.api().status().join().calls() == 0);
 
@@ -174,7 +170,8 @@ final class SharedLimitsTest {
     }
 
     @Test
-    void watchesOfJobsLeaveAllPlacesToTheOtherWatchesOfTheirClient() {
+    void watchesOfJobsLeaveAllPlacesToTheOtherWatchesOfTheirClient() throws Exception {
+        start(Form.MEMBER);
         var ofJob = WatchValuesRequest.newBuilder()
                 .setRange(KeyRange.newBuilder().setKey(JobRecord.KEY_PREFIX + "report")).build();
         Function<ManagedChannel, Received<WatchValuesResponse>> watchJob = channel -> {
@@ -194,8 +191,10 @@ final class SharedLimitsTest {
         }
     }
 
-    @Test
-    void watchesOfManyConnectionsLeavePlacesForOthers() {
+    @ParameterizedTest
+    @EnumSource
+    void watchesOfManyConnectionsLeavePlacesForOthers(Form form) throws Exception {
+        start(form);
         int each = CallLimits.DEFAULT.watchesMax() / 2;
         for (int open = 0; open < CallLimits.CALLS_OF_KIND_MAX; open += each) {
             ManagedChannel greedy = connect(member.ports());

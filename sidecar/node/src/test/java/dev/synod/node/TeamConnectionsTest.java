@@ -172,9 +172,12 @@ final class TeamConnectionsTest {
     }
 
     @Test
-    void aTeamThatFillsThePortWithRostersIsRefusedAndOthersAreServed() throws Exception {
+    void aTeamThatFillsThePortWithRostersIsNotifiedAndThenRefusedAndOthersAreServed() throws Exception {
         Supplier<Received<?>> flood = () -> roster(connect(billing));
-        List<Received<?>> rosters = open(PEERS_MAX, flood);
+        List<Received<?>> rosters = open(AGENTS_MAX, flood);
+        assertThat(roster(connect(billing)).next().getFull()).isTrue();
+        assertThat(roster(connect(shipping)).next().getFull()).isFalse();
+        open(PEERS_MAX - AGENTS_MAX - 2, flood);
         assertRefused(flood.get(), PEERS_MAX + " connections");
 
         rosters.getFirst().cancel();
@@ -185,14 +188,6 @@ final class TeamConnectionsTest {
 
         assertShippingIsServed(flood);
         assertRefused(flood.get(), PEERS_MAX + " connections");
-    }
-
-    @Test
-    void onlyTheLargeTeamIsNotifiedThatTheMemberIsFull() {
-        open(AGENTS_MAX, () -> roster(connect(billing)));
-
-        assertThat(roster(connect(billing)).next().getFull()).isTrue();
-        assertThat(roster(connect(shipping)).next().getFull()).isFalse();
     }
 
     @Test

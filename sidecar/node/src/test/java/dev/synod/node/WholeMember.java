@@ -28,6 +28,7 @@ import dev.synod.state.Request;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -76,7 +77,8 @@ public final class WholeMember implements AutoCloseable {
             ofAgent.put(Setting.NATIVE_SOCKET, socket.toString());
             ofAgent.remove(Setting.ACCESS_FILE); // only members check rights
             AgentNode agent = agent(ofAgent);
-            await().atMost(Cluster.PATIENCE).until(() -> voters > 1 || agent.connected());
+            await().atMost(Cluster.PATIENCE).pollInterval(Duration.ofMillis(10))
+                    .until(() -> voters > 1 || agent.connected());
             sidecar = agent;
         }
         channel = NettyChannelBuilder.forAddress("127.0.0.1", ports().ofNative()).usePlaintext().build();

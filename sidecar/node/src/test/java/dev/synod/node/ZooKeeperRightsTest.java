@@ -46,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -56,6 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("whole")
 @ParameterizedClass
 @EnumSource(Form.class)
+@Execution(ExecutionMode.CONCURRENT)
 final class ZooKeeperRightsTest {
     private static final int TIMEOUT_MILLIS = 40_000;
     private static final List<ACL> OPEN = Collections.singletonList(new ACL(31, new Id("world", "anyone")));
