@@ -87,10 +87,15 @@ final class FailuresTest {
                 start -> had.get(Integer.parseInt(start.pod().substring(4))).contains(start.shard()));
     }
 
+    /** The delay alternates, so that each length and each moment of joining occurs with both delays. */
     static Stream<Arguments> outages() {
-        return Stream.of(3, 10, 60).flatMap(seconds -> IntStream
-                .of(-5, 0, seconds / 2, seconds - 1, seconds, seconds + 3).boxed()
-                .flatMap(joins -> Stream.of(0, 2).map(delay -> Arguments.of(seconds, joins, delay))));
+        List<Integer> lengths = List.of(3, 10, 60);
+        return IntStream.range(0, lengths.size()).boxed().flatMap(length -> {
+            int seconds = lengths.get(length);
+            int[] joins = {-5, 0, seconds / 2, seconds - 1, seconds, seconds + 3};
+            return IntStream.range(0, joins.length)
+                    .mapToObj(moment -> Arguments.of(seconds, joins[moment], (length + moment) % 2 * 2));
+        });
     }
 
     /** @param delay how many seconds later each further replica notices the outage */

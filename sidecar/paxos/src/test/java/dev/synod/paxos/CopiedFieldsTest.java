@@ -12,6 +12,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ final class CopiedFieldsTest {
     private final Generators generators = new Generators(new SeededRandom(1));
     private final IdentityHashMap<Object, Object> filled = new IdentityHashMap<>();
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
+    private final Set<Class<?>> notGenerated = new HashSet<>();
     private int lastNumber;
 
     @Test
@@ -110,7 +112,8 @@ final class CopiedFieldsTest {
             Array.set(array, 0, make(type.componentType()));
             return array;
         }
-        for (int i = 0; i < 1_000; i++) { // values whose constructors check their arguments
+        // Values whose constructors check their arguments.
+        for (int i = 0; i < 1_000 && !notGenerated.contains(type); i++) {
             Envelope envelope = generators.envelope();
             for (Object value : List.of(envelope, envelope.message(), generators.uuid(), generators.ballot(),
                     generators.seal(), generators.configuration(0), generators.snapshot(),
@@ -120,6 +123,7 @@ final class CopiedFieldsTest {
                 }
             }
         }
+        notGenerated.add(type);
         Constructor<?> constructor = type.getDeclaredConstructors()[0];
         constructor.setAccessible(true);
         List<Object> arguments = new ArrayList<>();

@@ -33,7 +33,7 @@ final class FileDiskRenewalTest {
 
     private static void live(Path folder) throws Exception {
         try (FileDisk disk = FileDisk.open(folder);
-                Volume volume = Volume.open(disk, VolumeLimits.DEFAULT)) {
+                Volume volume = Volume.open(disk, Life.LIMITS)) {
             volume.format(Samples.CLUSTER, Samples.MEMBER, Samples.CONFIGURATION, true);
             volume.recover(1);
             Ballot ballot = new Ballot(0, 1, 1);
@@ -62,7 +62,7 @@ final class FileDiskRenewalTest {
 
     private static void assertRenewed(Path volume, LostCluster before) throws Exception {
         try (FileDisk disk = FileDisk.open(volume);
-                Volume renewed = Volume.open(disk, VolumeLimits.DEFAULT)) {
+                Volume renewed = Volume.open(disk, Life.LIMITS)) {
             assertThat(renewed.cluster()).isEqualTo(NEW_CLUSTER);
             assertThat(renewed.member()).isEqualTo(NEW_MEMBER);
         }

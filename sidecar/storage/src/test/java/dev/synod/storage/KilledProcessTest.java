@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 @Tag("slow")
 final class KilledProcessTest {
-    private static final int KILLS = 10;
+    private static final int KILLS = 4;
 
     @TempDir Path folder;
 

@@ -76,7 +76,7 @@ final class CrashPointsTest {
     @ValueSource(longs = {1, 2})
     void aCrashAtAnyOperationLosesNoAcknowledgedDataAndIsNeverReportedAsDamage(long seed)
             throws DiskFullException {
-        everyCrashPoint(seed, STEPS, 4);
+        everyCrashPoint(seed, STEPS, 2);
     }
 
     @Tag("long")

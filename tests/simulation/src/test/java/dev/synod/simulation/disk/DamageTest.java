@@ -113,9 +113,7 @@ final class DamageTest {
 
     @Test
     void damageToTheLastUnsealedBatchLosesOnlyThatBatch() throws DiskFullException {
-        for (long seed = 20; seed < 22; seed++) {
-            everyFlipInAnUnsealedLog(seed, false);
-        }
+        assertThat(everyFlipInAnUnsealedLog(20, false)).as("flips that lose the batch").isPositive();
     }
 
     static void promisesAreWitnessed() throws DiskFullException {

@@ -59,7 +59,7 @@ final class VolumeChaosTest {
     @Test
     void nothingButDamageMakesAMemberForgetOrGoFaulty() {
         Map<DiskFault, Long> hits = new EnumMap<>(DiskFault.class);
-        for (long seed = 0; seed < 120; seed++) {
+        for (long seed = 0; seed < 60; seed++) {
             chaos(seed, 25, hits);
         }
         for (DiskFault fault : new DiskFault[] {

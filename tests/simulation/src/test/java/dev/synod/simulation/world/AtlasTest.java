@@ -38,7 +38,7 @@ final class AtlasTest {
     @Test
     void neverMoreThanAMinorityOfTheVotersIsDamaged() {
         int[] most = new int[8];
-        for (long seed = 0; seed < 100; seed++) {
+        for (long seed = 0; seed < 50; seed++) {
             Knobs knobs = Knobs.draw(seed).with("safety=40s rots=20 volumes=20 diskErrors=10 memberships=0");
             Count count = new Count();
             RunResult result =

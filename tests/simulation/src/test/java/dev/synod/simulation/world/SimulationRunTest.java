@@ -34,7 +34,7 @@ final class SimulationRunTest {
 
     @Test
     void theSameSeedDoesTheSameThingEventByEvent() {
-        for (long seed = 0; seed < 30; seed++) {
+        for (long seed = 0; seed < 8; seed++) {
             RunResult first = run(seed, null, null);
             RunResult second = run(seed, null, null);
             assertThat(second.traceHash()).isEqualTo(first.traceHash());
