@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.utils.Serialization;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -27,9 +29,13 @@ final class CrdOnApiServerTest {
     private static final String NAMESPACE = "crd-" + UUID.randomUUID().toString().substring(0, 8);
     private static final String CRD = "customresourcedefinition/coordinationclusters.synod.dev";
     private static final String BEFORE = "customresourcedefinition/coordinationclusters.before.synod.dev";
+    private static final String STRICT = "fieldValidation=Strict";
+
+    private static ApiConnection connection;
 
     @BeforeAll
-    static void applyTheCrd() {
+    static void applyTheCrd() throws IOException, GeneralSecurityException {
+        connection = new ApiConnection(api.kubeconfig());
         ApiServer.Answer answer = api.kubectl("", "apply", "--server-side", "--force-conflicts", "-f",
                 CrdFileTest.tree().resolve(GeneratedCrd.FILE).toString());
         // The server also refuses rules whose estimated cost is too high.
@@ -42,7 +48,9 @@ final class CrdOnApiServerTest {
     /** Without controllers, Kubernetes does not delete the objects of a deleted namespace. */
     @AfterAll
     static void takeTheObjectsBack() {
-        api.kubectlSucceeds("", "-n", NAMESPACE, "delete", "coordinationclusters.synod.dev", "--all");
+        connection.close();
+        api.kubectlSucceeds("", "-n", NAMESPACE, "delete", "coordinationclusters.synod.dev", "--all",
+                "--wait=false");
         api.kubectlSucceeds("", "delete", "namespace", NAMESPACE, "--wait=false");
     }
 
@@ -55,7 +63,10 @@ final class CrdOnApiServerTest {
     }
 
     private static JsonNode json(String stdin, String... arguments) {
-        ApiServer.Answer answer = ask(stdin, arguments);
+        return json(ask(stdin, arguments));
+    }
+
+    private static JsonNode json(ApiServer.Answer answer) {
         assertThat(answer.code()).as(answer.err()).isZero();
         return Serialization.unmarshal(answer.out(), JsonNode.class);
     }
@@ -71,7 +82,7 @@ final class CrdOnApiServerTest {
     }
 
     private static JsonNode created(String name, String spec) {
-        return json(cluster(name, spec), "create", "-o", "json", "-f", "-");
+        return json(connection.create(NAMESPACE, cluster(name, spec), STRICT));
     }
 
     private static void status(String name, String status) {
@@ -97,17 +108,18 @@ final class CrdOnApiServerTest {
     void theApiServerReturnsTheMessagesOfTheRules(RuleCases.Case one) {
         ApiServer.Answer answer;
         if (one.before() == null) {
-            answer = ask(cluster(one.name(), one.spec()), "create", "--dry-run=server", "-f", "-");
+            answer = connection.create(NAMESPACE, cluster(one.name(), one.spec()), STRICT + "&dryRun=All");
         } else {
             String name = "case-" + UUID.randomUUID().toString().substring(0, 8);
-            created(name, one.before());
-            answer = ask(cluster(name, one.spec()), "replace", "--dry-run=server", "-f", "-");
+            String version = "  resourceVersion: " + created(name, one.before()).findValue("resourceVersion");
+            String changed = cluster(name, one.spec()).replace("\nspec:", "\n" + version + "\nspec:");
+            answer = connection.replace(NAMESPACE, changed, STRICT + "&dryRun=All");
         }
         if (one.allowed()) {
             assertThat(answer.code()).as(answer.err()).isZero();
             assertThat(answer.err()).as("warnings").isEmpty();
         } else {
-            assertThat(answer.code()).as("exit status for an invalid object").isNotZero();
+            assertThat(answer.code()).as("the result for an invalid object").isNotZero();
             assertThat(answer.err()).contains(one.refusal());
         }
     }

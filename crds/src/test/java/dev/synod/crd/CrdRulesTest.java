@@ -10,6 +10,7 @@ import dev.cel.common.types.SimpleType;
 import dev.cel.extensions.CelExtensions;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelFunctionBinding;
+import dev.cel.runtime.CelRuntime;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.ValidationRule;
@@ -59,6 +60,9 @@ final class CrdRulesTest {
                                             .toPlainString()))
                     .build();
 
+    /** By their expressions, because a compilation takes much longer than an evaluation. */
+    private static final Map<String, CelRuntime.Program> PROGRAMS = new HashMap<>();
+
     private static String quantity(String text) {
         return Quantity.getAmountInBytes(Quantity.parse(text)).toPlainString();
     }
@@ -100,7 +104,12 @@ final class CrdRulesTest {
 
     private static Object value(String expression, Map<String, Object> variables) {
         try {
-            return CEL.createProgram(CEL.compile(expression).getAst()).eval(variables);
+            CelRuntime.Program program = PROGRAMS.get(expression);
+            if (program == null) {
+                program = CEL.createProgram(CEL.compile(expression).getAst());
+                PROGRAMS.put(expression, program);
+            }
+            return program.eval(variables);
         } catch (Exception e) {
             throw new IllegalStateException("cannot be run: " + expression, e);
         }

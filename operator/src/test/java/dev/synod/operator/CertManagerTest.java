@@ -140,8 +140,8 @@ final class CertManagerTest {
     private void liveUntilAWrite(KubernetesClient client, PodsInJvm pods) {
         try (OperatorLife life = new OperatorLife(namespace, "orders", OperatorLife.Write::acts,
                 InstantSource.system(), write -> {})) {
-            await().atMost(Duration.ofMinutes(2)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(50))
-                    .until(() -> {
+            await().atMost(Duration.ofMinutes(2)).pollDelay(Duration.ZERO)
+                    .pollInterval((_, _) -> life.pause()).until(() -> {
                         pods.turn();
                         life.pass();
                         sign(client);

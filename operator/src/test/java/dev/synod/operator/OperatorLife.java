@@ -36,11 +36,13 @@ import java.lang.reflect.Proxy;
 import java.net.HttpURLConnection;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,8 @@ final class OperatorLife implements AutoCloseable {
             .build();
     /** Shared, because reading the types takes longer than most operators live. */
     private static final KubernetesSerialization TYPES = TolerantReading.serialization();
+    private static final Duration PAUSE_MIN = Duration.ofMillis(50);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
 
     private final String namespace;
     private final String cluster;
@@ -68,6 +72,8 @@ final class OperatorLife implements AutoCloseable {
     private final CoordinationClusterReconciler reconciler;
     private final List<Write> writes = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
+    /** The number of passes since the last write that changed the cluster. */
+    private final AtomicInteger idlePasses = new AtomicInteger();
 
     /**
      * A write to the API server or to a member.
@@ -112,6 +118,7 @@ final class OperatorLife implements AutoCloseable {
 
     /** Runs one pass, like the framework. */
     void pass() {
+        idlePasses.incrementAndGet();
         try {
             CoordinationCluster watched = client.resources(CoordinationCluster.class).inNamespace(namespace)
                     .withName(cluster).require();
@@ -126,6 +133,12 @@ final class OperatorLife implements AutoCloseable {
         }
     }
 
+    /** The pause before the next pass. It grows while the operator only waits, because passes are costly. */
+    Duration pause() {
+        Duration grown = PAUSE_MIN.multipliedBy(1L << Math.min(2 * idlePasses.get(), 8));
+        return grown.compareTo(PAUSE_MAX) < 0 ? grown : PAUSE_MAX;
+    }
+
     boolean hasEnded() {
         return ended;
     }
@@ -137,6 +150,9 @@ final class OperatorLife implements AutoCloseable {
 
     private void answered(Write write) {
         writes.add(write);
+        if (write.acts()) {
+            idlePasses.set(0);
+        }
         ended |= kills.test(write);
     }
 

@@ -40,6 +40,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.awaitility.pollinterval.PollInterval;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +58,6 @@ final class OperatorLivesTest {
 
     private static final String CLUSTER = "orders";
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final String namespace = "lives-" + UUID.randomUUID().toString().substring(0, 8);
     private final KubernetesClient client = new KubernetesClientBuilder().build();
@@ -198,23 +198,24 @@ final class OperatorLivesTest {
 
     @Test
     void volumesGrowUnderTheirPodsAndOutliveTheirSet() {
-        create("storage: {size: 1Gi, retention: Delete, storageClassName: " + PodsInJvm.GROWS + "}");
+        String storage = "storage: {size: 1Gi, retention: Delete, storageClassName: " + PodsInJvm.GROWS + "}";
+        create("voters: {replicas: 1}, " + storage);
         try (OperatorLife operator = operator(write -> false, write -> {})) {
-            settle(operator, () -> isReady(3));
+            settle(operator, () -> isReady(1));
             int started = pods.started();
             Set<String> volumes = uids(pods.claims());
             patch("{storage: {size: 2Gi}}");
-            settle(operator, () -> isReady(3) && haveSize("2Gi") && sizeOfNewVolumes().equals("2Gi"));
+            settle(operator, () -> isReady(1) && haveSize("2Gi") && sizeOfNewVolumes().equals("2Gi"));
             turn();
             assertThat(uids(pods.claims())).isEqualTo(volumes);
             assertThat(owners()).as("owners of the volumes")
                     .containsOnly(resource().require().getMetadata().getUid());
             assertThat(pods.started()).as("pods started by then").isEqualTo(started);
-            patch("{voters: {replicas: 5}}");
-            settle(operator, () -> isReady(5));
+            patch("{voters: {replicas: 3}}");
+            settle(operator, () -> isReady(3));
             assertThat(haveSize("2Gi")).isTrue();
             patch("{storage: {retention: Retain}}");
-            settle(operator, () -> isReady(5) && owners().isEmpty());
+            settle(operator, () -> isReady(3) && owners().isEmpty());
         }
     }
 
@@ -243,7 +244,8 @@ final class OperatorLivesTest {
 
     /** The operator and the rest of Kubernetes work until the condition is true. */
     private void settle(OperatorLife operator, BooleanSupplier done) {
-        await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(PAUSE).until(() -> {
+        PollInterval pause = (_, _) -> operator.pause();
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(pause).until(() -> {
             turn();
             operator.pass();
             return done.getAsBoolean();

@@ -419,6 +419,7 @@ final class OperatorOnApiServerTest {
             delete(name);
             create(name, 3);
             await().atMost(SOON).untilAsserted(() -> assertThat(conditions(name)).isNotEmpty());
+            delete(name); // or it would get passes until the end of the test
         }
     }
 

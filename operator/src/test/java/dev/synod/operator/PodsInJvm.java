@@ -55,10 +55,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -116,29 +114,32 @@ final class PodsInJvm implements AutoCloseable {
     }
 
     private void turnAll() {
-        for (StatefulSet set : sets()) {
+        List<StatefulSet> sets = sets();
+        for (StatefulSet set : sets) {
             if (set.isMarkedForDeletion()) {
                 letGo(set);
             } else {
                 fill(set);
             }
         }
-        collectGarbage();
-        for (Pod pod : pods()) {
+        for (Pod pod : collectGarbage(sets)) {
             if (pod.isMarkedForDeletion()) {
                 end(pod);
             } else if (!members.containsKey(uid(pod))) {
                 start(pod);
             }
         }
-        Set<String> used = pods().stream().flatMap(PodsInJvm::claimsOf).collect(Collectors.toSet());
         for (PersistentVolumeClaim claim : claims()) {
-            if (claim.isMarkedForDeletion() && !used.contains(claim.getMetadata().getName())) {
+            if (claim.isMarkedForDeletion() && !isUsed(claim)) {
                 edit(claim, it -> it.getMetadata().setFinalizers(List.of()));
             } else {
                 resize(claim);
             }
         }
+    }
+
+    private boolean isUsed(PersistentVolumeClaim claim) {
+        return pods().stream().flatMap(PodsInJvm::claimsOf).anyMatch(claim.getMetadata().getName()::equals);
     }
 
     private List<StatefulSet> sets() {
@@ -168,9 +169,10 @@ final class PodsInJvm implements AutoCloseable {
 
     private void fill(StatefulSet set) {
         List<Pod> existing = pods();
+        List<PersistentVolumeClaim> claims = claims();
         for (int ordinal = 0; ordinal < set.getSpec().getReplicas(); ordinal++) {
             String name = set.getMetadata().getName() + "-" + ordinal;
-            PersistentVolumeClaim claim = claim(set, name);
+            PersistentVolumeClaim claim = claim(set, name, claims);
             Pod pod = existing.stream().filter(it -> it.getMetadata().getName().equals(name)).findAny()
                     .orElse(null);
             if (pod != null) {
@@ -189,11 +191,11 @@ final class PodsInJvm implements AutoCloseable {
         return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
     }
 
-    private PersistentVolumeClaim claim(StatefulSet set, String pod) {
+    private PersistentVolumeClaim claim(StatefulSet set, String pod, List<PersistentVolumeClaim> claims) {
         PersistentVolumeClaim template = set.getSpec().getVolumeClaimTemplates().getFirst();
         String name = template.getMetadata().getName() + "-" + pod;
         PersistentVolumeClaim claim =
-                client.persistentVolumeClaims().inNamespace(namespace).withName(name).get();
+                claims.stream().filter(it -> it.getMetadata().getName().equals(name)).findAny().orElse(null);
         if (claim == null) {
             claim = client.resource(new PersistentVolumeClaimBuilder(template).editMetadata().withName(name)
                     .withNamespace(namespace).addToLabels(set.getSpec().getSelector().getMatchLabels())
@@ -246,16 +248,22 @@ final class PodsInJvm implements AutoCloseable {
         edit(set, it -> it.getMetadata().setFinalizers(List.of()));
     }
 
-    /** Claims are owned by clusters only, which these tests do not delete. */
-    private void collectGarbage() {
-        List<Pod> owned = pods().stream()
-                .filter(it -> !it.isMarkedForDeletion() && !it.getMetadata().getOwnerReferences().isEmpty())
-                .toList();
+    /** Returns the pods afterwards. Claims are owned by clusters only, which these tests do not delete. */
+    private List<Pod> collectGarbage(List<StatefulSet> known) {
+        List<Pod> pods = pods();
+        if (pods.stream().noneMatch(pod -> isGarbage(pod, known))) {
+            return pods;
+        }
         // Owners are read after their objects, so that an owner that was just created is not treated as
         // missing.
-        Set<String> owners = sets().stream().map(PodsInJvm::uid).collect(Collectors.toSet());
-        owned.stream().filter(it -> owners.stream().noneMatch(owner -> isOwnedBy(it, owner)))
-                .forEach(it -> client.resource(it).delete());
+        List<StatefulSet> owners = sets();
+        pods.stream().filter(pod -> isGarbage(pod, owners)).forEach(pod -> client.resource(pod).delete());
+        return pods();
+    }
+
+    private static boolean isGarbage(Pod pod, List<StatefulSet> owners) {
+        return !pod.isMarkedForDeletion() && !pod.getMetadata().getOwnerReferences().isEmpty()
+                && owners.stream().noneMatch(owner -> isOwnedBy(pod, uid(owner)));
     }
 
     // ---- Claims

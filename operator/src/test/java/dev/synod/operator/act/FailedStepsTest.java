@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,6 +57,8 @@ final class FailedStepsTest {
     private static final Confirmed CONFIRMED = new Confirmed(1, true,
             List.of(new Confirmed.Configured(id(2), true, Slot.voter(0))), id(2), 1,
             new Confirmed.StateSize(16 << 20, 0), Confirmed.Levels.FIRST);
+    /** The stored objects after each step if nothing fails. */
+    private static final Map<Action, Map<String, JsonNode>> WITHOUT_FAILURE = new HashMap<>();
 
     enum Failure {
         CONFLICT, BUSY, FAILED_BEFORE, FAILED_AFTER
@@ -83,10 +86,13 @@ final class FailedStepsTest {
     @ParameterizedTest
     @MethodSource("failures")
     void aFailedStepCanBeRepeated(Action action, Failure failure) throws IOException {
-        Map<String, JsonNode> wanted;
-        try (ScriptedApi api = before(action)) {
-            take(api, action);
-            wanted = api.stored();
+        Map<String, JsonNode> wanted = WITHOUT_FAILURE.get(action);
+        if (wanted == null) {
+            try (ScriptedApi api = before(action)) {
+                take(api, action);
+                wanted = api.stored();
+            }
+            WITHOUT_FAILURE.put(action, wanted);
         }
         try (ScriptedApi api = before(action)) {
             Map<String, JsonNode> before = api.stored();

@@ -3,6 +3,7 @@ package dev.synod.operator.inject;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.synod.crd.ApiConnection;
 import dev.synod.crd.ApiServer;
 import dev.synod.operator.api.Watched;
 import dev.synod.operator.model.Pulling;
@@ -67,16 +68,21 @@ final class WebhookOnApiServerTest {
     private static final String NAMESPACE = "inject-" + UUID.randomUUID().toString().substring(0, 8);
     private static final String NAME = "synod-inject-" + NAMESPACE;
     private static final Duration SOON = Duration.ofSeconds(60);
+    private static final String DRY_RUN = "dryRun=All&fieldValidation=Ignore";
 
+    private static ApiConnection connection;
     private static String installed;
     private static KubernetesClient client;
     private static Watched.Scope scope;
     private static Sources sources;
     private static Webhook webhook;
     private static Job example;
+    /** Whether the configuration has the port of {@link #webhook}. */
+    private static boolean callsTheFirst;
 
     @BeforeAll
-    static void install() throws IOException {
+    static void install() throws IOException, GeneralSecurityException {
+        connection = new ApiConnection(api.kubeconfig());
         api.kubectlSucceeds("", "apply", "--server-side", "--force-conflicts",
                 "-f", TREE + "/crds/coordinationclusters.synod.dev-v1.yml",
                 "-f", TREE + "/crds/coordinationbindings.synod.dev-v1.yml");
@@ -123,8 +129,10 @@ final class WebhookOnApiServerTest {
     }
 
     private static void create(String kind, String name, String spec, Map<String, Object> status) {
-        kubectl("apiVersion: synod.dev/v1alpha1\nkind: %s\nmetadata: {name: %s}\nspec: %s"
-                .formatted(kind, name, spec), "create", "-f", "-");
+        String manifest = "apiVersion: synod.dev/v1alpha1\nkind: %s\nmetadata: {name: %s}\nspec: %s"
+                .formatted(kind, name, spec);
+        ApiServer.Answer answer = connection.create(NAMESPACE, manifest, "fieldValidation=Strict");
+        assertThat(answer.code()).as(answer.err()).isZero();
         kubectl("", "patch", kind, name, "--subresource=status", "--type=merge", "-p",
                 Serialization.asJson(Map.of("status", status)));
     }
@@ -134,13 +142,16 @@ final class WebhookOnApiServerTest {
         webhook.close();
         sources.close();
         client.close();
+        connection.close();
         kubectl(installed, "delete", "-f", "-");
         api.kubectlSucceeds("", "delete", "namespace", NAMESPACE, "--wait=false");
     }
 
     @BeforeEach
     void useTheFirstProcess() {
-        callOnly(webhook);
+        if (!callsTheFirst) {
+            callOnly(webhook);
+        }
         awaitAnswers();
     }
 
@@ -153,6 +164,7 @@ final class WebhookOnApiServerTest {
     }
 
     private static void callOnly(Webhook process) {
+        callsTheFirst = process == webhook;
         String port = """
                 {"op": "add", "path": "/webhooks/%d/clientConfig/service/port", "value": %d}""";
         kubectl("", "patch", "mutatingwebhookconfiguration", NAME, "--type=json", "-p",
@@ -177,8 +189,7 @@ final class WebhookOnApiServerTest {
     }
 
     private static ApiServer.Answer tried(String manifest) {
-        return api.kubectl(manifest, "-n", NAMESPACE, "create", "--dry-run=server", "--validate=false", "-o",
-                "json", "-f", "-");
+        return connection.create(NAMESPACE, manifest, DRY_RUN);
     }
 
     private static String template(String label) {
@@ -265,9 +276,9 @@ final class WebhookOnApiServerTest {
 
     @Test
     void aBindingProvidesTheImageTheSettingsAndTheCertificate() {
-        assertThat(tried(pod("team")).out()).contains("\"image\": \"shared:1\"", "--log-level=debug",
-                "\"secretName\": \"team-binding\"", "\"synod.dev/agent-of\": \"team\"",
-                "\"synod.dev/bound-to\": \"platform/orders/team\"");
+        assertThat(tried(pod("team")).out()).contains("\"image\":\"shared:1\"", "--log-level=debug",
+                "\"secretName\":\"team-binding\"", "\"synod.dev/agent-of\":\"team\"",
+                "\"synod.dev/bound-to\":\"platform/orders/team\"");
     }
 
     @ParameterizedTest
@@ -285,7 +296,7 @@ final class WebhookOnApiServerTest {
                 metadata: {name: p, labels: {synod.dev/inject: minimal}}
                 spec: {%s}""".formatted(spec));
 
-        assertThat(answer.out()).as(answer.err()).contains("--form=agent", "\"qosClass\": \"Guaranteed\"");
+        assertThat(answer.out()).as(answer.err()).contains("--form=agent", "\"qosClass\":\"Guaranteed\"");
     }
 
     @Test
@@ -478,8 +489,7 @@ final class WebhookOnApiServerTest {
     void eachMisplacedOrUnknownKeyGetsItsWarning() {
         for (Typos.Typo typo : Typos.all(NAMESPACE)) {
             // The namespace exists, so this is an update of it, and the creation of the other objects.
-            ApiServer.Answer answer = api.kubectl(typo.manifest(), "-n", NAMESPACE, "apply", "--server-side",
-                    "--dry-run=server", "--validate=false", "-f", "-");
+            ApiServer.Answer answer = connection.apply(NAMESPACE, typo.manifest(), DRY_RUN);
             assertThat(answer.code()).as(answer.err()).isZero();
             assertThat(answer.err().lines().filter(line -> !line.contains("Synod refuses the pods")))
                     .as(typo.manifest())
@@ -548,6 +558,7 @@ final class WebhookOnApiServerTest {
 
     @Test
     void aConfigurationThatIsCreatedAgainGetsTheAuthorityAgain() {
+        callsTheFirst = false;
         kubectl("", "delete", "mutatingwebhookconfiguration", NAME);
         kubectl(installed, "apply", "-f", "-");
         awaitFailure(":443");

@@ -10,6 +10,7 @@ import dev.synod.crd.CoordinationCluster;
 import dev.synod.crd.CoordinationClusterStatus.Condition;
 import dev.synod.operator.act.BackupKeeper;
 import dev.synod.operator.act.ObjectKeeper;
+import dev.synod.operator.act.Keepers;
 import dev.synod.operator.act.ScriptedApi;
 import dev.synod.operator.members.MemberAdmin;
 import dev.synod.operator.model.BackupJobs;
@@ -62,12 +63,14 @@ final class BackupPassTest {
     private final CoordinationCluster cluster = new CoordinationCluster();
     private ScriptedApi api;
     private MemberAdmin members;
+    private Keepers keepers;
     private Instant now = Instant.parse("2026-11-23T12:00:00Z");
 
     @BeforeEach
     void start() throws IOException {
         api = new ScriptedApi();
         members = new MemberAdmin();
+        keepers = Keepers.of(api.client, () -> now);
         cluster.setMetadata(new ObjectMetaBuilder().withName("orders").withNamespace("shop")
                 .withUid("cluster-1").withGeneration(0L).withAnnotations(new HashMap<>()).build());
     }
@@ -94,7 +97,8 @@ final class BackupPassTest {
         for (int pass = 0, quiet = 0; quiet < 2; pass++) {
             assertThat(pass).as("passes that write: %s", api.requests.size()).isLessThan(20);
             int before = api.requests.size();
-            Pass.Result result = new Passes(members, () -> now, () -> true, () -> 0).run(api, cluster);
+            Pass.Result result =
+                    new Passes(members, () -> now, () -> true, () -> 0).run(api, cluster, keepers);
             cluster.setStatus(new StatusBuilder(result.desiredObjects(), 1L,
                     Optional.ofNullable(cluster.getStatus()), Optional.of(false), now)
                     .with(result.backups()).build(result.observed(), null, result.outcome(), null));

@@ -25,9 +25,13 @@ record Passes(MemberAdmin members, InstantSource clock, BooleanSupplier leads, L
     static final String CLUSTER = "/apis/synod.dev/v1alpha1/namespaces/shop/coordinationclusters/orders";
 
     Pass.Result run(ScriptedApi server, CoordinationCluster cluster) {
+        return run(server, cluster, Keepers.of(server.client, clock));
+    }
+
+    /** With keepers of earlier passes, which do not verify the signatures of all certificates again. */
+    Pass.Result run(ScriptedApi server, CoordinationCluster cluster, Keepers keepers) {
         ApiReader reader = new ApiReader(server.client, clock);
         server.has(CLUSTER, cluster); // for the second check; no pass writes it
-        Keepers keepers = Keepers.of(server.client, clock);
         CertificateProblems problems = keepers.problems();
         Pass.Result result = new Pass(new Pass.Tools(reader, new Recheck(reader),
                 keepers.secrets(), problems,
