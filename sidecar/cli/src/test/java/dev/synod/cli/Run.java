@@ -71,12 +71,12 @@ public record Run(int status, String out, String err) {
 
     /** Runs a command line with this standard output. */
     public static Run to(Output out, Object... arguments) {
-        return with(Main.commandLine(), out, new StringWriter(), arguments);
+        return with(CommandLines.of(arguments), out, new StringWriter(), arguments);
     }
 
     /** Runs a command line whose standard error another thread reads meanwhile. */
     public static Run reportingTo(StringWriter err, Object... arguments) {
-        return with(Main.commandLine(),
+        return with(CommandLines.of(arguments),
                 new Output(OutputStream.nullOutputStream(), StandardCharsets.UTF_8, false), err, arguments);
     }
 

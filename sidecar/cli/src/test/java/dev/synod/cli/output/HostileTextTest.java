@@ -156,11 +156,12 @@ final class HostileTextTest {
     @Test
     void everyCommandIsTested() {
         Set<String> tried = new TreeSet<>(OTHERS);
+        CommandLine synodctl = Main.commandLine();
         for (String line : REFUSED) {
-            CommandLine.ParseResult parsed = Main.commandLine().parseArgs(line.split(" "));
+            CommandLine.ParseResult parsed = synodctl.parseArgs(line.split(" "));
             tried.add(name(parsed.asCommandLineList().getLast()));
         }
-        assertThat(tried).containsAll(runnable(Main.commandLine()));
+        assertThat(tried).containsAll(runnable(synodctl));
     }
 
     private static String name(CommandLine command) {
