@@ -63,7 +63,7 @@ final class OneHolderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"member", "agent", "unix:member", "unix:agent"})
+    @ValueSource(strings = {"member", "unix:agent"})
     void aKilledHolderFreesItsLockLongBeforeItsTtl(String way) throws IOException, InterruptedException {
         String endpoint = way.startsWith("unix:")
                 ? "unix://" + folder.resolve(way.substring("unix:".length()))

@@ -40,13 +40,6 @@ import picocli.CommandLine;
 @Tag("whole")
 @Timeout(180)
 final class LocalModeTest {
-    private static final String FILE = """
-            apiVersion: synod.dev/v1alpha1
-            kind: CoordinationCluster
-            metadata: {name: two}
-            spec: {voters: {replicas: 1}, observers: {replicas: 1}}
-            """;
-
     @TempDir private Path folder = Path.of("");
 
     private Path file = Path.of("");
@@ -54,8 +47,17 @@ final class LocalModeTest {
 
     @BeforeEach
     void write() throws IOException {
-        file = Files.writeString(folder.resolve("two.yaml"), FILE);
+        file = Files.writeString(folder.resolve("local.yaml"), withObservers(0));
         data = folder.resolve("data");
+    }
+
+    private static String withObservers(int count) {
+        return """
+                apiVersion: synod.dev/v1alpha1
+                kind: CoordinationCluster
+                metadata: {name: local}
+                spec: {voters: {replicas: 1}, observers: {replicas: %s}}
+                """.formatted(count);
     }
 
     private LocalCluster started() throws Exception {
@@ -76,6 +78,7 @@ final class LocalModeTest {
 
     @Test
     void anObserverAndAnAgentServeApplications() throws Exception {
+        Files.writeString(file, withObservers(1));
         try (LocalCluster cluster = started()) {
             LocalMember voter = cluster.members().getFirst();
             LocalMember observer = cluster.members().getLast();
@@ -87,13 +90,11 @@ final class LocalModeTest {
             assertThat(Run.of("kv", "get", "a", "--endpoint", voter.plan().endpoint()).out())
                     .isEqualTo("1");
 
-            String synodctl = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),
-                    System.getProperty("java.class.path"), Main.class.getName());
-            Run beside = Run.of("dev", "--members", observer.plan().address(), "--", "sh", "-c",
-                    synodctl + " kv put b $SYNOD_ENDPOINT --timeout 20s && exit 7");
-            assertThat(beside.status()).as(beside.err()).isEqualTo(7);
-            assertThat(Run.of("kv", "get", "b", "--endpoint", endpoint).out()).startsWith("127.0.0.1:")
-                    .doesNotContain(endpoint);
+            try (var beside = new WaitingApplication(folder, observer.plan().address(), "true")) {
+                assertThat(beside.endpoint()).startsWith("127.0.0.1:").isNotEqualTo(endpoint);
+                Run.put("b", "2", beside.endpoint());
+            }
+            assertThat(Run.of("kv", "get", "b", "--endpoint", endpoint).out()).isEqualTo("2");
 
             assertSaid(dev(), 73, data.toString(), "in use by another synodctl dev", "use another folder");
         }
@@ -184,7 +185,7 @@ final class LocalModeTest {
             await().atMost(Duration.ofSeconds(150))
                     .untilAsserted(() -> assertThat(up).as(Files.readString(said)).exists());
             members = dev.children().filter(LocalModeTest::isMember).toList();
-            assertThat(members).hasSize(3).allMatch(LocalModeTest::ignoresTheKeyboard);
+            assertThat(members).hasSize(2).allMatch(LocalModeTest::ignoresTheKeyboard);
         } finally {
             dev.destroy();
         }
@@ -233,9 +234,12 @@ final class LocalModeTest {
 
     @Test
     void anEmptyOrForeignVolumeOfAnExistingClusterIsRefused() throws Exception {
-        started().close();
+        try (StateFolder state = StateFolder.kept(data)) {
+            Plan plan = Plan.of(ClusterFile.read(file));
+            state.store(plan);
+            state.initialise(plan.cluster());
+        }
         Path volume = data.resolve("member-0");
-        delete(volume);
         assertSaid(dev(), 65, "1 of the volumes of its 1 voters are empty", "no quorum",
                 "Restore the volumes", "synodctl volume recover");
 

@@ -87,14 +87,15 @@ final class LocalRightsTest {
 
             String synodctl = "'%s/bin/java' -cp '%s' %s".formatted(System.getProperty("java.home"),
                     System.getProperty("java.class.path"), Main.class.getName());
-            Run agent = Run.of("dev", "--members", member.address(), "--", "sh", "-c",
-                    synodctl + " kv get config/color --timeout 20s > " + folder.resolve("read") + " && "
-                            + synodctl + " kv put config/color red --timeout 20s");
-            assertThat(agent.status()).as(agent.err()).isEqualTo(77);
-            assertThat(folder.resolve("read")).hasContent("blue");
-            Run stranger = Run.of("dev", "--members", member.address(), "--", "sh", "-c",
-                    "unset SYNOD_TOKEN_FILE; " + synodctl + " kv get config/color --timeout 20s");
-            assertThat(stranger.status()).as(stranger.err()).isEqualTo(77);
+            try (var beside = new WaitingApplication(folder, member.address(),
+                    synodctl + " kv get config/color --timeout 20s > " + folder.resolve("read"))) {
+                assertThat(folder.resolve("read")).hasContent("blue");
+                Run put = Run.of("kv", "put", "config/color", "red", "--endpoint", beside.endpoint(),
+                        "--token-file", beside.tokenFile());
+                assertDenied(put, "may not write default/config/color");
+                Run stranger = Run.of("kv", "get", "config/color", "--endpoint", beside.endpoint());
+                assertThat(stranger.status()).as(stranger.err()).isEqualTo(77);
+            }
         }
 
         Path seen = folder.resolve("seen");

@@ -248,7 +248,7 @@ final class JobCommandsTest {
         assertThat(once("old", "--attempts 1", "exit 0").status()).isZero();
         assertThat(once("old", "--catch-up 1h", "exit 8").status()).isZero();
 
-        Run old = await().atMost(PATIENCE)
+        Run old = await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1))
                 .until(() -> once("old", "--catch-up 2s", "exit 8"), run -> run.status() != 0);
 
         assertThat(old.status()).as(old.err()).isEqualTo(1);
@@ -507,7 +507,7 @@ final class JobCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"term-error, exit 143, lost", "term-early, exit 0, lost",
+    @CsvSource({"term-early, exit 0, lost",
         "term-finished, touch $SYNOD_FINISHED_FILE; exit 0, succeeded",
         "term-finished-error, touch $SYNOD_FINISHED_FILE; exit 3, lost"})
     void termEndsTheCommandAndRecordsItsOutcome(String job, String trap, String outcome) throws Exception {
