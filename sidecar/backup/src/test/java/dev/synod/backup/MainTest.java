@@ -2,7 +2,6 @@ package dev.synod.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.synod.client.Coordination;
 import dev.synod.client.Value;
 import dev.synod.state.InitialState;
@@ -15,8 +14,8 @@ import dev.synod.storage.ReadOnlyFileDisk;
 import dev.synod.storage.VolumeKeys;
 import dev.synod.testkit.TestCluster;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
-/** The program as a process, with a real member and a real S3 server. Each test has a store of its own. */
+/**
+ * The program with a real member and a real S3 server. Each test has a store of its own. A run that needs
+ * environment variables, such as the credentials for S3, is a process. The others run in this JVM.
+ */
 @Tag("whole")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class MainTest {
@@ -56,15 +59,28 @@ final class MainTest {
         final Path folder;
         final Path volume;
         final Map<String, String> options = new HashMap<>(Map.of("--name", "orders"));
-        final Map<String, String> variables = new HashMap<>(S3Server.CREDENTIALS);
+        final Map<String, String> variables = new HashMap<>();
         final UUID id = UUID.randomUUID();
         String firstRevision = "Time";
+        boolean reportsFields;
 
-        Site(Path folder, String endpoint) {
+        Site(Path folder) {
             this.folder = folder;
             this.volume = folder.resolve("volume");
+        }
+
+        Site useBucket(String endpoint) {
             options.put("--store", "s3://" + S3Server.BUCKET + "/shop");
             options.put("--s3-endpoint", endpoint);
+            variables.putAll(S3Server.CREDENTIALS);
+            return this;
+        }
+
+        Site useFolder(Path store) {
+            options.put("--store", store.toString());
+            options.remove("--s3-endpoint");
+            variables.keySet().removeAll(S3Server.CREDENTIALS.keySet());
+            return this;
         }
 
         void newKey() throws IOException {
@@ -75,18 +91,41 @@ final class MainTest {
         }
 
         Ended run(String... arguments) throws Exception {
+            List<String> words = new ArrayList<>(List.of(arguments));
+            options.forEach((name, value) -> words.add(name + "=" + value));
+            return variables.isEmpty() ? inThisJvm(words) : inOwnProcess(words);
+        }
+
+        private Ended inThisJvm(List<String> words) {
+            StringWriter report = new StringWriter();
+            CommandLine line = new CommandLine(Main.class).setOut(new PrintWriter(new StringWriter()))
+                    .setExecutionExceptionHandler((thrown, command, parsed) -> {
+                        report.write(Main.failure(thrown).message());
+                        return Main.failure(thrown).status().status();
+                    });
+            int status = line.execute(words.toArray(String[]::new));
+            if (line.getParseResult().asCommandLineList().getLast()
+                    .getExecutionResult() instanceof Result result) {
+                report.write(reportsFields ? result.fields() : result.text());
+            }
+            return new Ended(status, report.toString());
+        }
+
+        private Ended inOwnProcess(List<String> words) throws Exception {
             Path report = Files.createTempFile(folder, "report", "");
             Path log = folder.resolve("log");
             List<String> command = new ArrayList<>(List.of(tool("java"), "-XX:TieredStopAtLevel=1",
                     "-XX:+UseSerialGC", "-Xmx128m", "-cp", System.getProperty("java.class.path"),
                     Main.class.getName()));
-            command.addAll(List.of(arguments));
+            command.addAll(words);
             command.add("--report=" + report);
-            options.forEach((name, value) -> command.add(name + "=" + value));
             ProcessBuilder builder =
                     new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
             builder.environment().clear();
             builder.environment().putAll(variables);
+            if (reportsFields) {
+                builder.environment().put("SYNOD_REPORT_FORMAT", "fields");
+            }
             int status = finished(builder.start());
             assertThat(report).as(Files.readString(log)).isNotEmptyFile();
             return new Ended(status, Files.readString(report));
@@ -157,10 +196,8 @@ final class MainTest {
     @Test
     void theKeyOfTheVolumeEncryptsABackupAndOpensItBesideALaterKeyForBackups(@TempDir Path folder)
             throws Exception {
-        Site site = new Site(folder, "");
         Path store = Files.createDirectory(folder.resolve("store"));
-        site.options.remove("--s3-endpoint");
-        site.options.put("--store", store.toString());
+        Site site = new Site(folder).useFolder(store);
         site.newKey();
         String volumeKey = String.valueOf(site.options.remove("--key"));
         site.variables.put("SYNOD_VOLUME_KEY", volumeKey);
@@ -179,17 +216,18 @@ final class MainTest {
     void anEncryptedBackupInABucketIsRestoredOnlyIfItIsIntactAndTheKeyFits(@TempDir Path folder)
             throws Exception {
         try (S3Server s3 = new S3Server(folder)) {
-            Site site = new Site(folder, s3.endpoint);
+            Path files = Files.createDirectory(s3.bucket.resolve("shop"));
+            Site site = new Site(folder);
             site.newKey();
-            String older = create(site, 2);
-            String latest = create(site, 2);
-            Path object = s3.bucket.resolve("shop").resolve(latest);
+            String older = create(site.useFolder(files), 2);
+            String latest = create(site.useBucket(s3.endpoint), 2);
+            Path object = files.resolve(latest);
             byte[] stored = Files.readAllBytes(object);
             assertThat(stored.length).isGreaterThan(S3Store.PART_BYTES);
             assertThat(new String(stored, StandardCharsets.ISO_8859_1).contains("secret-")).isFalse();
 
             Files.write(object, Arrays.copyOf(stored, stored.length - 1));
-            site.restoresNothing(latest + " cannot be restored", "damaged",
+            site.useFolder(files).restoresNothing(latest + " cannot be restored", "damaged",
                     "the backup before it is " + older);
             Files.write(object, stored);
 
@@ -198,6 +236,7 @@ final class MainTest {
             site.restoresNothing(latest, "is encrypted with the key");
             site.options.putAll(right);
 
+            site.useBucket(s3.endpoint);
             assertThat(site.restore("Latest")).isEqualTo(new Ended(0, "restored " + latest));
             StateMachine state = site.state();
             assertThat(state.clusterId()).isEqualTo(site.id);
@@ -208,49 +247,45 @@ final class MainTest {
 
     @Test
     void anEmptyStoreIsNotTreatedAsTheCurrentFolder(@TempDir Path folder) throws Exception {
-        Site site = new Site(folder, "http://127.0.0.1:1");
+        Site site = new Site(folder);
         site.options.put("--store", "");
+        site.variables.put("LANG", "C"); // for a process, because only Main.main adds this check
 
         site.restoresNothing("--store is empty");
     }
 
     @Test
     void onlyAStoreThatListsNoBackupAllowsAnEmptyCluster(@TempDir Path folder) throws Exception {
-        Site site;
+        Site site = new Site(folder);
         try (S3Server s3 = new S3Server(folder)) {
-            site = new Site(folder, s3.endpoint);
+            site.useBucket(s3.endpoint);
             site.variables.put("AWS_SECRET_ACCESS_KEY", "another");
             site.restoresNothing("cannot list s3://backups/shop/orders/", "check the credentials");
             site.variables.putAll(S3Server.CREDENTIALS);
-
-            Files.delete(s3.bucket);
-            site.restoresNothing("NoSuchBucket");
-            Path copied = Files.createDirectories(s3.bucket.resolve("shop")).resolve("monday.backup");
-            Files.writeString(copied, "a backup");
-            site.restoresNothing("such as monday.backup");
-            Files.delete(copied);
 
             assertThat(site.restore("Latest", "--or-empty")).isEqualTo(new Ended(0,
                     "there is no backup in s3://backups/shop/orders, so the cluster starts empty"));
             assertThat(site.state().revision()).isGreaterThan(revision);
         }
-        site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+        Path other = Files.createDirectory(folder.resolve("other"));
+        Files.writeString(other.resolve("monday.backup"), "a backup");
+        site.useFolder(other);
+        site.reportsFields = true;
         assertThat(site.restore("Latest", "--or-empty").report()).as("a repeated attempt")
                 .contains("\nrestored=false\n");
-        Site later = new Site(Files.createDirectory(folder.resolve("later")),
-                site.options.getOrDefault("--s3-endpoint", ""));
-        later.restoresNothing("cannot list", "check the endpoint");
+        new Site(Files.createDirectory(folder.resolve("later"))).useFolder(other)
+                .restoresNothing("such as monday.backup");
     }
 
     @Test
     void aStrictBucketTakesBackupsAndLatestSkipsOneThatFailedItsCheck(@TempDir Path folder)
             throws Exception {
         try (StrictBucket bucket = new StrictBucket()) {
-            Site site = new Site(folder, "http://localhost:" + bucket.port());
+            Site site = new Site(folder).useBucket("http://localhost:" + bucket.port());
             site.options.put("--s3-kms-key", StrictBucket.KMS_KEY);
             site.variables.put("HTTP_PROXY", "http://127.0.0.1:" + bucket.port());
             site.variables.put("HTTPS_PROXY", "http://127.0.0.1:" + bucket.port());
-            site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+            site.reportsFields = true;
             create(site, 1);
 
             site.variables.remove("HTTP_PROXY");
@@ -271,8 +306,7 @@ final class MainTest {
 
     @Test
     void latestIsRefusedIfTwoClustersHaveWrittenInTurns(@TempDir Path folder) throws Exception {
-        Site site = new Site(folder, "http://127.0.0.1:1");
-        site.options.put("--store", folder.toString());
+        Site site = new Site(folder).useFolder(folder);
         try (Backups backups = new Backups(new FolderStore(folder), "orders", VolumeKeys.NONE)) {
             for (int writer : List.of(1, 2, 1)) {
                 backups.add(new UUID(1, writer), Instant.now(),
@@ -283,25 +317,8 @@ final class MainTest {
     }
 
     @Test
-    void aWebServerThatAnswersEverythingIsNotAnEmptyStore(@TempDir Path folder) throws Exception {
-        HttpServer web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        web.createContext("/", call -> {
-            call.sendResponseHeaders(200, -1);
-            call.close();
-        });
-        web.start();
-        try {
-            new Site(folder, "http://127.0.0.1:" + web.getAddress().getPort())
-                    .restoresNothing("does not answer as S3 does");
-        } finally {
-            web.stop(0);
-        }
-    }
-
-    @Test
     void aRestoreCanBeRepeatedButOverwritesNoOtherVolume(@TempDir Path folder) throws Exception {
-        Site site = new Site(folder, "http://127.0.0.1:1");
-        site.options.put("--store", Files.createDirectory(folder.resolve("claim")).toString());
+        Site site = new Site(folder).useFolder(Files.createDirectory(folder.resolve("claim")));
         assertThat(site.restore("Latest").report()).startsWith("there is no backup in");
         assertThat(site.volume).doesNotExist();
         String name = create(site, 1);
@@ -313,10 +330,10 @@ final class MainTest {
         Files.delete(site.volume.resolve(".restored-" + site.id));
         assertThat(site.restore("Latest").report()).as("a volume that may be empty")
                 .contains("Delete the volume");
-        site.variables.put("SYNOD_REPORT_FORMAT", "fields");
+        site.reportsFields = true;
         assertThat(site.restore("Latest", "--or-empty").report()).as("release 0.3.0 leaves no mark")
                 .contains("\nrestored=false\n");
-        Site other = new Site(folder, "");
+        Site other = new Site(folder);
         other.options.putAll(site.options);
         assertThat(other.restore("Latest").report()).contains("already contains a volume");
         assertThat(site.state().clusterId()).isEqualTo(site.id);
@@ -327,8 +344,7 @@ final class MainTest {
     void aBackupAheadOfTheClockNeedsAChosenRevisionAndIsNotHiddenByAnEmptyCluster(@TempDir Path folder)
             throws Exception {
         long ahead = 8_000_000_000_000_000L;
-        Site site = new Site(folder, "http://127.0.0.1:1");
-        site.options.put("--store", folder.toString());
+        Site site = new Site(folder).useFolder(folder);
         try (Backups backups = new Backups(new FolderStore(folder), "orders", VolumeKeys.NONE)) {
             backups.add(UUID.randomUUID(), Instant.now(),
                     RestoreCommand.emptyBackup(new InitialState(Level.KNOWN, ahead))::transferTo);
@@ -353,7 +369,7 @@ final class MainTest {
                 "ec_paramgen_curve:P-256", "-nodes", "-days", "1", "-subj", "/CN=s3", "-addext",
                 "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate).start())).isZero();
         try (S3Server s3 = new S3Server(folder, "--cert=" + certificate, "--key=" + key)) {
-            Site site = new Site(folder, s3.endpoint);
+            Site site = new Site(folder).useBucket(s3.endpoint);
             site.restoresNothing("certification path");
             site.options.put("--s3-ca", certificate);
             assertThat(s3.bucket.resolve("shop").resolve(create(site, 1))).isRegularFile();

@@ -17,8 +17,10 @@ import java.util.regex.Pattern;
 /** A real S3 server on loopback, which keeps each object as a file. */
 final class S3Server implements AutoCloseable {
     static final String BUCKET = "backups";
+    static final String KEY_ID = "synod";
+    static final String SECRET = "only-for-this-test";
     static final Map<String, String> CREDENTIALS =
-            Map.of("AWS_ACCESS_KEY_ID", "synod", "AWS_SECRET_ACCESS_KEY", "only-for-this-test");
+            Map.of("AWS_ACCESS_KEY_ID", KEY_ID, "AWS_SECRET_ACCESS_KEY", SECRET);
 
     final Path bucket;
     final String endpoint;
@@ -30,7 +32,7 @@ final class S3Server implements AutoCloseable {
         bucket = Files.createDirectories(folder.resolve("s3").resolve(BUCKET));
         Path log = folder.resolve("rclone.log");
         List<String> command = new ArrayList<>(List.of(program().toString(), "serve", "s3",
-                folder.resolve("s3").toString(), "--addr=127.0.0.1:0", "--auth-key=synod,only-for-this-test",
+                folder.resolve("s3").toString(), "--addr=127.0.0.1:0", "--auth-key=" + KEY_ID + "," + SECRET,
                 "--config=", "--cache-dir=" + folder.resolve("cache"),
                 "--dir-cache-time=100ms")); // with 0s, rclone keeps a processor busy
         command.addAll(List.of(options));
