@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.Op;
 import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
@@ -150,11 +152,16 @@ final class ZooKeeperMoveTest {
             source.create("/locks/lock-", new byte[0], OPEN, CreateMode.EPHEMERAL_SEQUENTIAL);
             source.create("/cache", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, null, 600_000);
             source.create("/queue", new byte[0], OPEN, CreateMode.PERSISTENT);
+            List<Op> changes = new ArrayList<>();
             for (int i = 0; i < 1_500; i++) {
-                String job = source.create("/queue/job-", ("job " + i).getBytes(UTF_8), OPEN,
-                        CreateMode.PERSISTENT_SEQUENTIAL);
+                changes.add(Op.create("/queue/job-", ("job " + i).getBytes(UTF_8), OPEN,
+                        CreateMode.PERSISTENT_SEQUENTIAL));
                 if (i < 1_400) {
-                    source.delete(job, -1);
+                    changes.add(Op.delete(String.format(Locale.ROOT, "/queue/job-%010d", i), -1));
+                }
+                if (i % 50 == 49) {
+                    source.multi(changes);
+                    changes.clear();
                 }
             }
 
