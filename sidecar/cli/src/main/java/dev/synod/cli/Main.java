@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.logging.LogManager;
 import picocli.CommandLine;
 import picocli.CommandLine.ExecutionException;
@@ -41,8 +40,8 @@ public final class Main {
             System.setProperty("slf4j.internal.verbosity", "ERROR");
             LogManager.getLogManager().reset();
         }
-        CommandLine line = Version.isPlugin() ? plugin() : commandLine();
         String[] words = withoutScript(arguments);
+        CommandLine line = Version.isPlugin() ? plugin() : commandLine(words);
         if (isGarbled(words)) {
             Notices.say(line.getErr(), """
                     an argument is not valid %s text, and would be changed; pass a value on standard input; \
@@ -84,11 +83,18 @@ public final class Main {
                 : arguments;
     }
 
-    /** Creates the command line with all commands. */
-    public static CommandLine commandLine() {
+    /** Creates the command line for these arguments. Without any, it has all commands. */
+    public static CommandLine commandLine(String... arguments) {
         CommandLine line = new CommandLine(new Synodctl());
-        ZkCommand.addUnlistedForms(below(line, "zk"));
-        WaitCommand.describeTimeout(below(line, "wait"));
+        for (Class<?> type : Synodctl.commandsFor(arguments.length == 0 ? "" : arguments[0])) {
+            CommandLine command = new CommandLine(type);
+            line.addSubcommand(command);
+            if (type == ZkCommand.class) {
+                ZkCommand.addUnlistedForms(command);
+            } else if (type == WaitCommand.class) {
+                WaitCommand.describeTimeout(command);
+            }
+        }
         return configured(line);
     }
 
@@ -117,10 +123,6 @@ public final class Main {
             each.getCommandSpec().exitCodeOnExecutionException(ExitStatus.SOFTWARE.status());
         }
         return line;
-    }
-
-    private static CommandLine below(CommandLine line, String name) {
-        return Objects.requireNonNull(line.getSubcommands().get(name));
     }
 
     private static int run(ParseResult parsed) {

@@ -26,6 +26,7 @@ import dev.synod.cli.zookeeper.ZkCommand;
 import dev.synod.cli.zookeeper.ZooKeeperCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,14 +37,6 @@ import picocli.CommandLine.Spec;
         description = """
                 Use and administer Synod clusters: locks, elections, jobs, groups, values, members \
                 and backups.""",
-        subcommands = {LockCommand.class, ElectionCommand.class, JobCommand.class, GroupCommand.class,
-            KvCommand.class, SessionCommand.class, ZkCommand.class, ZooKeeperCommand.class,
-            WhoamiCommand.class,
-            CanCommand.class, StatusCommand.class, MembersCommand.class, UiCommand.class, FeedCommand.class,
-            WaitCommand.class, BackupCommand.class,
-            UpgradeCommand.class, VolumeCommand.class, DevCommand.class, InjectCommand.class,
-            DemoCommand.class,
-            QuickstartCommand.class, CompletionCommand.class},
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         preprocessor = CommandFirst.class,
@@ -53,7 +46,28 @@ import picocli.CommandLine.Spec;
             "  synodctl lock run site -- ./publish.sh",
             "  synodctl kv put config/level debug"})
 final class Synodctl implements Runnable {
+    private static final List<Class<?>> COMMANDS = List.of(LockCommand.class, ElectionCommand.class,
+            JobCommand.class, GroupCommand.class, KvCommand.class, SessionCommand.class, ZkCommand.class,
+            ZooKeeperCommand.class, WhoamiCommand.class, CanCommand.class, StatusCommand.class,
+            MembersCommand.class, UiCommand.class, FeedCommand.class, WaitCommand.class, BackupCommand.class,
+            UpgradeCommand.class, VolumeCommand.class, DevCommand.class, InjectCommand.class,
+            DemoCommand.class, QuickstartCommand.class, CompletionCommand.class);
+
     @Spec CommandSpec spec = CommandSpec.create();
+
+    /**
+     * The commands that a line with this first word needs. Reading the annotations of all of them takes
+     * longer than most commands do.
+     */
+    static List<Class<?>> commandsFor(String word) {
+        for (Class<?> type : COMMANDS) {
+            String name = Objects.requireNonNull(type.getAnnotation(Command.class)).name();
+            if (name.equals(word) && type != CompletionCommand.class) { // which prints all commands
+                return List.of(type);
+            }
+        }
+        return COMMANDS;
+    }
 
     @Override
     public void run() {

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -71,12 +72,12 @@ public record Run(int status, String out, String err) {
 
     /** Runs a command line with this standard output. */
     public static Run to(Output out, Object... arguments) {
-        return with(CommandLines.of(arguments), out, new StringWriter(), arguments);
+        return with(Main.commandLine(texts(arguments)), out, new StringWriter(), arguments);
     }
 
     /** Runs a command line whose standard error another thread reads meanwhile. */
     public static Run reportingTo(StringWriter err, Object... arguments) {
-        return with(CommandLines.of(arguments),
+        return with(Main.commandLine(texts(arguments)),
                 new Output(OutputStream.nullOutputStream(), StandardCharsets.UTF_8, false), err, arguments);
     }
 
@@ -93,12 +94,12 @@ public record Run(int status, String out, String err) {
         line.setDefaultValueProvider(option -> "5s".equals(option.defaultValue()) ? "30s" : null);
         line.setOut(out);
         line.setErr(new PrintWriter(err, true));
-        String[] texts = new String[arguments.length];
-        for (int i = 0; i < texts.length; i++) {
-            texts[i] = arguments[i].toString();
-        }
-        int status = line.execute(texts);
+        int status = line.execute(texts(arguments));
         return new Run(status, "", err.toString());
+    }
+
+    private static String[] texts(Object... arguments) {
+        return Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
     }
 
     /** Stores a value, and returns its revision. */

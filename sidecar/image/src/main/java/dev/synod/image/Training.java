@@ -120,8 +120,9 @@ public final class Training {
 
     private void trainSynodctl(SidecarProcess through, Path cache) throws IOException, InterruptedException {
         File log = work.resolve("synodctl.log").toFile();
+        // With an option before the command, synodctl loads the classes of all commands.
         ProcessBuilder synodctl = distribution.synodctl(new Start.Training(cache),
-                List.of("lock", "run", "training/synodctl", "--", "true"));
+                List.of("--ttl=10s", "lock", "run", "training/synodctl", "--", "true"));
         synodctl.environment().put("SYNOD_ENDPOINT", through.endpoint());
         Process running = synodctl.redirectErrorStream(true).redirectOutput(log).start();
         if (!running.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS) || running.exitValue() != 0) {
