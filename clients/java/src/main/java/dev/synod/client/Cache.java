@@ -281,7 +281,7 @@ public final class Cache implements AutoCloseable {
     private void show(long at) {
         long nowNanos = client.time().nanos();
         long silenceNanos = nowNanos - heardNanos;
-        // A further outage neither extends nor shortens the wait. Each pause of a busy process looks like one.
+        // A further outage neither extends nor shortens the wait. A pause of this process looks like one.
         if (revision >= 0 && silenceNanos >= OUTAGE_NANOS_MIN && !awaitsBoundKeys) {
             long leftNanos = boundBeforeOutage > 0 ? graceUntilNanos - nowNanos : 0;
             graceUntilNanos = nowNanos + Math.max(leftNanos, Math.min(silenceNanos, GRACE_NANOS_MAX));

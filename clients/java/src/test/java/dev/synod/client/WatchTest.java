@@ -368,6 +368,17 @@ class WatchTest {
         }
     }
 
+    private StreamObserver<WatchValuesResponse> afterOutage(StreamObserver<WatchValuesResponse> broken,
+            SkippingTime clock, int seconds) throws InterruptedException {
+        broken.onError(Status.UNAVAILABLE.asRuntimeException());
+        clock.pauseProcess(TimeUnit.SECONDS.toNanos(seconds));
+        await().until(() -> {
+            clock.pauseProcess(TimeUnit.MILLISECONDS.toNanos(10));
+            return streams.peek() != null;
+        });
+        return stream();
+    }
+
     @Test
     void pausesOfTheProcessDoNotExtendTheWaitForAServer() throws Exception {
         var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
