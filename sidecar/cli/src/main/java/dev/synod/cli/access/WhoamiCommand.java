@@ -37,7 +37,9 @@ public final class WhoamiCommand implements Callable<Integer> {
                 .with("unrestricted", response.getUnrestricted()).with("mode", mode(response.getMode()))
                 .with("rights", fields(response.getRightsList()))
                 .with("pathMode", mode(response.getPathMode()))
-                .with("pathRights", fields(response.getPathRightsList())),
+                .with("pathRights", fields(response.getPathRightsList()))
+                .with("allButTeams", response.getAllButTeams())
+                .with("allPathsButTeams", response.getAllPathsButTeams()),
                 () -> text(response));
         return ExitStatus.OK.status();
     }
