@@ -93,7 +93,7 @@ export class Client extends Values {
       isClosed: () => this.#claims.closed,
       started: () => this.#sidecar.startup.wait(),
       timedOut: () => this.#sidecar.failure("timed out"),
-      beginnings: () => this.#sidecar.beginnings,
+      beforeWrites: (begin) => this.#sidecar.beforeWrites(begin),
       call: (method, request, options) => this.#call(method, request, options),
       follow: (route, read, options, position) => this.#follow(route, read, options, position),
     });

@@ -58,12 +58,14 @@ export function fromSidecar({ code, reason, message, metadata }) {
   });
 }
 
+export const BUSY = ["CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING"];
+
 /**
  * Whether the same request may succeed later, without anybody's help.
  * @param {SynodError} error
  */
 export function isTemporary({ unavailable, reason }) {
-  return unavailable || ["CONNECTION_LIMIT", "OVERLOADED", "TOO_MANY_OUTSTANDING"].includes(reason);
+  return unavailable || BUSY.includes(reason);
 }
 
 /**

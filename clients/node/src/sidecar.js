@@ -3,7 +3,7 @@ import { ClientRequest, OutgoingMessage } from "node:http";
 import { connect } from "node:net";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
-import { check, fromSidecar, isTemporary, SynodError } from "./errors.js";
+import { BUSY, check, fromSidecar, isTemporary, SynodError } from "./errors.js";
 import { Startup } from "./startup.js";
 import { Alarm, atMost, CALLS_MAX, event, tooManyCalls, Turns } from "./waiting.js";
 
@@ -37,10 +37,10 @@ export class Sidecar {
    */
   #obstacle;
   /**
-   * One for each watch that does not know yet where it begins. Writes wait for them, so that the watch reports them.
+   * The watches that have not begun yet. Writes wait for them.
    * @type {Set<Promise<unknown>>}
    */
-  beginnings = new Set();
+  #beginnings = new Set();
   /** Whether a sidecar has ever answered. */
   reached = false;
 
@@ -129,6 +129,21 @@ export class Sidecar {
   }
 
   /**
+   * Holds writes back until a watch has begun, so that it reports them. A sidecar that is too busy for the watch may
+   * still accept writes, so they do not wait for that.
+   * @param {(onRetry: (error: SynodError) => void) => Promise<unknown>} begin
+   */
+  async beforeWrites(begin) {
+    const over = event();
+    const end = () => {
+      this.#beginnings.delete(over.fired);
+      over.fire();
+    };
+    this.#beginnings.add(over.fired);
+    await begin((error) => BUSY.includes(error.reason) && end()).finally(end);
+  }
+
+  /**
    * Calls a unary method when it is its turn. Repeats it after temporary errors, unless it may have written something.
    * @param {string} method
    * @param {object} request
@@ -136,10 +151,9 @@ export class Sidecar {
   async call(method, request, { writes = false, deadline = performance.now() + this.timeoutMs } = {}) {
     if (this.startup.lasts) await this.startup.wait();
     const leftMs = () => this.startup.since(deadline - this.timeoutMs) + this.timeoutMs - performance.now();
-    if (writes && this.beginnings.size) {
-      const beginnings = [...this.beginnings];
-      await atMost(leftMs() / 2, Promise.allSettled(beginnings));
-      for (const each of beginnings) this.beginnings.delete(each); // a watch that is refused must not delay all writes
+    if (writes && this.#beginnings.size) {
+      await atMost(leftMs(), Promise.all(this.#beginnings));
+      if (leftMs() <= 0) throw this.failure("a watch of this client has not begun in time");
     }
     const turn = event();
     if (this.#turns.queued.size >= CALLS_MAX) throw tooManyCalls();

@@ -102,7 +102,7 @@ const PAGE_KEYS = 1000;
  * @property {() => boolean} isClosed
  * @property {() => Promise<void>} started resolves when the agent of the pod has connected
  * @property {() => SynodError} timedOut
- * @property {() => Set<Promise<unknown>>} beginnings those of watches, for which writes wait
+ * @property {import("./sidecar.js").Sidecar["beforeWrites"]} beforeWrites
  * @property {(method: string, request: object, options?: { writes?: boolean, deadline?: number }) => Promise<any>} call
  * @property {<T>(
  *   route: string, read: (messages: AsyncIterable<any>) => AsyncIterable<T>, options: FollowOptions, position?: () => bigint,
@@ -359,13 +359,14 @@ export class Values {
     const { fromRevision = 0n, signal } = readOptions(call, options, surplus);
     const position = { next: BigInt(toNumber("fromRevision", fromRevision)), clusterId: "" };
     const read = (/** @type {AsyncIterable<any>} */ messages) => readBatches(messages, position);
-    const stream = () => this.#client.follow(routeOf("changes", prefix), read, { signal }, () => position.next);
+    const stream = (/** @type {FollowOptions["onRetry"]} */ onRetry = undefined) =>
+      this.#client.follow(routeOf("changes", prefix), read, { signal, onRetry }, () => position.next);
     if (!position.next) {
-      const probe = stream();
-      const beginning = probe.next();
-      this.#client.beginnings().add(beginning);
-      await beginning.finally(() => this.#client.beginnings().delete(beginning));
-      await probe.return(); // there may never be a loop
+      await this.#client.beforeWrites(async (onRetry) => {
+        const probe = stream(onRetry);
+        await probe.next();
+        await probe.return(); // there may never be a loop
+      });
     }
     return stream();
   }

@@ -124,6 +124,16 @@ test("a write does not overtake the beginning of changes", async (t) => {
   await changes.return();
 });
 
+test("a write fails if changes have not begun by its timeout", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client({ timeoutMs: 300 });
+  await until(() => client.keys().catch(() => false));
+  proxy.down = true;
+  client.changes("late");
+  await assert.rejects(client.put("late", "1"), { message: /has not begun/, maybeApplied: false });
+  await client.close();
+});
+
 test("pauses of a busy process do not extend the wait for a server that has left", async () => {
   const server = await synod.register("servers/a", "up");
   await using cache = await synod.cache("servers/");

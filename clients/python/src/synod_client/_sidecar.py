@@ -45,8 +45,7 @@ class Sidecar:
         self.timeout = timeout
         self.reached = False
         self.startup = Startup(endpoint)
-        # One for each watch that does not know yet where it begins. Writes wait for them, so that it reports them.
-        self.beginnings: set[Future[object]] = set()
+        self.beginnings: set[Future[None]] = set()  # the watches that have not begun yet; writes wait for them
         self._calls: list[tuple[Changes, float]] = []  # with their deadlines; the first ones run
 
     def token(self) -> str:
@@ -107,9 +106,8 @@ class Sidecar:
 
     def call(self, method: str, body: Message, deadline: float, writes: bool = False) -> Message:
         """Like `call_now()`, but it first waits for its turn."""
-        if writes and (beginnings := self.beginnings.copy()):
-            wait(beginnings, _left(deadline) / 2)
-            self.beginnings -= beginnings  # a watch that is refused must not delay all writes
+        if writes and self.beginnings and wait(self.beginnings.copy(), _left(deadline)).not_done:
+            raise self.unavailable("a watch of this client has not begun in time")
         turn = (Changes(), deadline)
         try:
             self._calls.append(turn)

@@ -178,8 +178,8 @@ class ValueCalls(Calls):
                 yield [Batch(revision, list(same)) for revision, same in groupby(changes, lambda each: each.revision)]
 
         session = self._session()
-        steps = follow(session, self._path("changes", prefix), read, lambda: position)
-        return steps if from_revision else begun(session.sidecar, steps, blocking)
+        stream = partial(follow, session, self._path("changes", prefix), read, lambda: position)
+        return stream() if from_revision else begun(session.sidecar, stream, blocking)
 
 
 def _changes_of(batches: Generator[Batch]) -> Generator[Change]:

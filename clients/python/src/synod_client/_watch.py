@@ -11,12 +11,13 @@ from itertools import islice
 from typing import NamedTuple
 
 from ._arguments import require_function
-from ._errors import SynodError, forked, from_sidecar, is_temporary, log
+from ._errors import BUSY, SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
 from ._shared_watches import SharedWatches
 from ._sidecar import RETRY_SECONDS, Message, Sidecar
 from ._waiting import now, start_thread
 
+type OnError = Callable[[SynodError], object]
 # Each step has the new states of one message, if any. So it ends soon, and a cancelled task leaves no blocked thread.
 type Steps[State] = Generator[list[State]]
 # The same, with None as a step while the stream is broken.
@@ -83,7 +84,7 @@ def follow[State](
     path: str,
     read: Callable[[Iterator[Message]], Steps[State]],
     position: Callable[[], int] | None = None,
-    on_error: Callable[[SynodError], object] = lambda error: None,
+    on_error: OnError = lambda error: None,
     is_shared: bool = False,
 ) -> Progress[State]:
     """Connects again after each temporary error, until the client is closed.
@@ -117,15 +118,28 @@ def follow[State](
             time.sleep(RETRY_SECONDS)
 
 
-def begun[State](sidecar: Sidecar, steps: Progress[State], blocking: bool) -> Progress[State]:
+def begun[State](sidecar: Sidecar, stream: Callable[[OnError], Progress[State]], blocking: bool) -> Progress[State]:
     """Reads the first message of a stream now, which must have no state. A loop that starts later misses nothing."""
-    first = Future[object]()
+    first, writable = Future[object](), Future[None]()
+
+    def allow_writes() -> None:
+        if not writable.done():
+            sidecar.beginnings.discard(writable)
+            writable.set_result(None)
+
+    def on_error(error: SynodError) -> None:
+        if not first.done() and error.reason in BUSY:  # a sidecar that is too busy for a watch may still accept writes
+            allow_writes()
+
+    steps = stream(on_error)
 
     def begin() -> None:
         try:
             first.set_result(next((step for step in steps if step is not None), None))
         except SynodError as error:
             first.set_exception(error)
+        finally:
+            allow_writes()
 
     def rest() -> Progress[State]:
         while not wait([first], RETRY_SECONDS).done:
@@ -136,8 +150,7 @@ def begun[State](sidecar: Sidecar, steps: Progress[State], blocking: bool) -> Pr
     if blocking:
         begin()
     else:
-        sidecar.beginnings.add(first)
-        first.add_done_callback(sidecar.beginnings.discard)
+        sidecar.beginnings.add(writable)
         start_thread("synod-watch", begin)
     return rest()
 
