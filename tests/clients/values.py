@@ -11,12 +11,14 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from cluster import Cluster, Proxy, Sidecar, require, until
+from cluster import Cluster, Failure, Proxy, Sidecar, require, until
 from contest import LONG_TTL
 from driver import Command, Driver
 
 FIRST = "the-first-change"
 PARTITION_SECONDS = 4
+# A silence counts as an outage from 2 s on. Together they last longer than the longest wait of a cache.
+SILENCE_SECONDS, SILENCES_MAX = 2.5, 8
 WRITES_IN_A_WAIT_MAX = 5
 LASTING = ("locks ", "bind ", "update ", "register ", "cache ", "candidate ")
 _namespaces = itertools.count(1)
@@ -149,6 +151,20 @@ class Case:
         await self._lose_rival_in_a_partition()
         await self.follow(["until cached $cache => [p/b=1] current"])
 
+    async def repeated_silences(self) -> None:
+        """further silences, as in a busy process, do not extend the wait of a cache for a server"""
+        await self._use_proxy()
+        await self.follow(["rival p/a", "start $cache cache p/ => granted"])
+        await self._lose_rival_in_a_partition()
+        for _ in range(SILENCES_MAX):
+            await self._step("put", "other", "1", "-")  # its answer shows that messages pass again
+            if "p/a" not in await self._step("cached", "$cache"):
+                return
+            self._proxy.answers.clear()
+            await asyncio.sleep(SILENCE_SECONDS)
+            self._proxy.flow()
+        raise Failure(f"the cache still has its server after {SILENCES_MAX} silences")
+
     async def _lose_rival_in_a_partition(self) -> None:
         """The connections only hang. So the cache gets the deletion as a change, after a silence."""
         self._proxy.answers.clear()
@@ -244,7 +260,7 @@ class Case:
 def rounds() -> list[list[tuple[str, Callable[[Case], Awaitable[None]]]]]:
     """Returns the name and the steps of each case. Those that delete the history of all have a round of their own."""
     faults = Case.end_of_a_partition, Case.start_in_an_outage, Case.lost_answer, Case.lost_transfer, Case.broken_watch
-    usual = [(steps.__doc__, steps) for steps in (Case.slow_updates, Case.quick_wait, *faults)]
+    usual = [(steps.__doc__, steps) for steps in (Case.repeated_silences, Case.slow_updates, Case.quick_wait, *faults)]
     compacting = []
     for block in Path(__file__).with_name("value-cases.txt").read_text().split("\ncase ")[1:]:
         name, *lines = block.strip().splitlines()

@@ -401,6 +401,32 @@ class WatchTest {
     }
 
     @Test
+    void aShortOutageDoesNotShortenTheWaitForAServer() throws Exception {
+        var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
+        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(1).addValues(server).build());
+        var stopped = SkippingTime.stopped();
+        try (Coordination client = sidecar.client().withoutSession().time(stopped).connect()) {
+            Cache cache = client.values().cache("a/");
+            StreamObserver<WatchValuesResponse> watch = stream();
+            watch.onNext(begun(1));
+            await().until(cache::isCurrent);
+            long revision = 1;
+            for (int silenceMillis : new int[] {4_500, 2_000, 1_500}) {
+                stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(silenceMillis));
+                long next = ++revision;
+                watch.onNext(changes(next, put("a/" + next, next)));
+                await().until(() -> cache.get("a/" + next).isPresent());
+            }
+
+            stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(700)); // after the end of the shorter wait
+            watch.onNext(changes(5, deletion("a/1", 5)));
+
+            await().until(() -> !cache.isCurrent());
+            assertThat(cache.get("a/1")).isPresent();
+        }
+    }
+
+    @Test
     void aCacheRefusesOtherKeysAndReadsAfterAClose() {
         Cache cache = coordination.values().cache("a/");
         assertThatThrownBy(() -> cache.get("b/1")).isInstanceOf(IllegalArgumentException.class);
