@@ -233,7 +233,7 @@ class Run:
         require(status == 0, f"exit status {status}; the end of {log}:\n{log.read_text()[-3000:]}")
 
     def _alternate(self, row: int, column: int, columns: int) -> dict[str, Sidecar]:
-        """The places of a case in one language. Each case and each language meet both, but not in all combinations."""
+        """The places of a case in one language. Each case and each language run at both, but not in all pairs."""
         places = list(self.cluster.places.items())
         return dict(places if self.options.full or columns < len(places) else [places[(row + column) % len(places)]])
 
@@ -299,7 +299,7 @@ async def _run_parts(options: argparse.Namespace, parts: list[str], counts: Conn
 
 
 def _run_sequence(options: argparse.Namespace, parts: list[str], counts: Connection) -> None:
-    """Its network is its own, so no other sequence can take a port or meet a filter."""
+    """Each sequence has its own network namespace, so its ports and firewall rules affect no other."""
     os.unshare(os.CLONE_NEWNET)
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     asyncio.run(_run_parts(options, parts, counts))

@@ -511,7 +511,7 @@ async def lock_again(c, client):
 
 
 # The scenarios of one step run at the same time, because their faults touch only their own connections.
-# In the first steps, a client meets the same at a member and at an agent, so the languages alternate between the two.
+# In the first steps, members and agents behave alike, so the languages alternate between the two.
 ALTERNATING_STEPS = [
     [mixed],  # alone, because it has no time limit, and all processes are still slow after their start
     [errors, late, broken, session_closed, cancelled],

@@ -18,7 +18,7 @@ final class Chart {
     /** Names helm; without it the tests that need it are left out, and {@code charts/check} fails. */
     static final String HELM = "synod.helm";
 
-    /** By the options of helm. Many tests ask for the same ones, and none changes an object. */
+    /** A cache, keyed by the options of helm. No test changes an object. */
     private static final Map<List<String>, Rendered> RENDERED = new ConcurrentHashMap<>();
 
     private Chart() {}

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 record Rendered(String text, List<HasMetadata> objects) {
     private static final KubernetesSerialization YAML = new KubernetesSerialization();
-    /** By their text. Most values change neither the large definitions nor most other objects. */
+    /** A cache, keyed by the text of a document. Most values leave most documents unchanged. */
     private static final Map<String, HasMetadata> READ = new ConcurrentHashMap<>();
 
     static Rendered of(String text) {

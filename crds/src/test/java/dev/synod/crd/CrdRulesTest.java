@@ -60,7 +60,7 @@ final class CrdRulesTest {
                                             .toPlainString()))
                     .build();
 
-    /** By their expressions, because a compilation takes much longer than an evaluation. */
+    /** A cache, because a compilation takes much longer than an evaluation. */
     private static final Map<String, CelRuntime.Program> PROGRAMS = new HashMap<>();
 
     private static String quantity(String text) {

@@ -62,7 +62,7 @@ final class Synodctl implements Runnable {
     static List<Class<?>> commandsFor(String word) {
         for (Class<?> type : COMMANDS) {
             String name = Objects.requireNonNull(type.getAnnotation(Command.class)).name();
-            if (name.equals(word) && type != CompletionCommand.class) { // which prints all commands
+            if (name.equals(word) && type != CompletionCommand.class) { // completion needs all commands
                 return List.of(type);
             }
         }
