@@ -92,7 +92,8 @@ final class LocalModeTest {
 
             try (var beside = new WaitingApplication(folder, observer.plan().address(), "true")) {
                 assertThat(beside.endpoint()).startsWith("127.0.0.1:").isNotEqualTo(endpoint);
-                Run.put("b", "2", beside.endpoint());
+                Run put = beside.synodctl("kv", "put", "b", "2");
+                assertThat(put.status()).as(put.err()).isZero();
             }
             assertThat(Run.of("kv", "get", "b", "--endpoint", endpoint).out()).isEqualTo("2");
 

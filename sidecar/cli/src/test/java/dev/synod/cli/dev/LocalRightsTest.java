@@ -90,8 +90,7 @@ final class LocalRightsTest {
             try (var beside = new WaitingApplication(folder, member.address(),
                     synodctl + " kv get config/color --timeout 20s > " + folder.resolve("read"))) {
                 assertThat(folder.resolve("read")).hasContent("blue");
-                Run put = Run.of("kv", "put", "config/color", "red", "--endpoint", beside.endpoint(),
-                        "--token-file", beside.tokenFile());
+                Run put = beside.synodctl("kv", "put", "config/color", "red");
                 assertDenied(put, "may not write default/config/color");
                 Run stranger = Run.of("kv", "get", "config/color", "--endpoint", beside.endpoint());
                 assertThat(stranger.status()).as(stranger.err()).isEqualTo(77);

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -40,8 +41,14 @@ final class WaitingApplication implements AutoCloseable {
         return variables.getFirst();
     }
 
-    String tokenFile() {
-        return variables.getLast();
+    /** Runs synodctl as the script would: at the agent, and with its token if it has one. */
+    Run synodctl(String... arguments) {
+        List<String> line = new ArrayList<>(List.of(arguments));
+        line.add("--endpoint=" + endpoint());
+        if (!variables.getLast().isEmpty()) {
+            line.add("--token-file=" + variables.getLast());
+        }
+        return Run.of(line.toArray());
     }
 
     /** Ends the script, whose exit status must become that of {@code synodctl dev}. */
