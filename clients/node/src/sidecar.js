@@ -152,8 +152,9 @@ export class Sidecar {
     if (this.startup.lasts) await this.startup.wait();
     const leftMs = () => this.startup.since(deadline - this.timeoutMs) + this.timeoutMs - performance.now();
     if (writes && this.#beginnings.size) {
-      await atMost(leftMs(), Promise.all(this.#beginnings));
-      if (leftMs() <= 0) throw this.failure("a watch of this client has not begun in time");
+      let haveBegun = false;
+      await atMost(leftMs(), Promise.all(this.#beginnings).then(() => (haveBegun = true)));
+      if (!haveBegun) throw this.failure("a watch of this client has not begun in time");
     }
     const turn = event();
     if (this.#turns.queued.size >= CALLS_MAX) throw tooManyCalls();
