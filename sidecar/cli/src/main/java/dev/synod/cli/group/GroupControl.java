@@ -66,8 +66,8 @@ abstract class GroupControl implements Callable<Integer> {
                 "",
                 """
                         The work is asked to stop (a command gets TERM). The pause outlasts restarts and \
-                        rollouts, and paused shards raise no alert. If the number of shards changes, only a \
-                        pause of all shards continues.""",
+                        rollouts, and paused shards raise no alert. If the number of shards changes, each \
+                        new shard that can get keys of a paused shard is paused. That can be all shards.""",
                 ""},
             footer = {"", "Examples:",
                 "  synodctl group pause orders --shard 7",
