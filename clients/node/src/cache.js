@@ -14,6 +14,8 @@ import { textOf } from "./work.js";
 const PAUSE_MS = 1000;
 /** The silence that counts as an outage. A watch has a message at least every second. */
 const OUTAGE_MS_MIN = 2000;
+/** After this silence, the cache is not current. No timer can say that while the event loop is blocked. */
+const CURRENT_MS = 5000;
 /** The longest wait for bound keys that are gone after an outage. */
 const GRACE_MS_MAX = 10_000;
 
@@ -90,7 +92,7 @@ export class Cache {
 
   /** Whether it follows the cluster at this moment. */
   get isCurrent() {
-    return this.#isCurrent && !this.#isClosed;
+    return this.#isCurrent && !this.#isClosed && performance.now() - this.#heardMs < CURRENT_MS;
   }
 
   /**

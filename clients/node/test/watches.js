@@ -134,6 +134,14 @@ test("a write fails if changes have not begun by its timeout", async (t) => {
   await client.close();
 });
 
+test("a cache is not current after its process was blocked", async () => {
+  await using cache = await synod.cache("flags/");
+  await until(() => cache.isCurrent);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5100);
+  assert.equal(cache.isCurrent, false);
+  await until(() => cache.isCurrent);
+});
+
 test("pauses of a busy process do not extend the wait for a server that has left", async () => {
   const server = await synod.register("servers/a", "up");
   await using cache = await synod.cache("servers/");
