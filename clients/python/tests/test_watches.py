@@ -4,7 +4,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from support import PATIENCE, Proxy, until
 
-from synod_client import Client, InvalidArgument
+from synod_client import Client, InvalidArgument, Unavailable
 
 
 def text(state):
@@ -62,6 +62,7 @@ def test_changes_report_a_write_between_the_call_and_the_loop(synod):
     changes.close()
 
 
+@pytest.mark.usefixtures("synod")
 def test_a_write_does_not_overtake_the_beginning_of_changes():
     proxy = Proxy()
     proxy.down = True
@@ -76,3 +77,11 @@ def test_a_write_does_not_overtake_the_beginning_of_changes():
 
     with Client(proxy.endpoint) as client:
         asyncio.run(first_change(client))
+
+
+@pytest.mark.usefixtures("synod")
+def test_the_call_of_changes_fails_if_no_sidecar_has_ever_answered():
+    proxy = Proxy()
+    proxy.down = True
+    with Client(proxy.endpoint, timeout=0.3) as client, pytest.raises(Unavailable):
+        client.changes("late")

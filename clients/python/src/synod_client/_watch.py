@@ -149,6 +149,7 @@ def begun[State](sidecar: Sidecar, stream: Callable[[OnError], Progress[State]],
 
     if blocking:
         begin()
+        first.result()
     else:
         sidecar.beginnings.add(writable)
         start_thread("synod-watch", begin)
