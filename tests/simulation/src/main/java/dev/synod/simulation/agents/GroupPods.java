@@ -19,6 +19,7 @@ import dev.synod.state.KeyRange;
 import dev.synod.state.Operation;
 import dev.synod.state.Request;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -47,6 +48,8 @@ final class GroupPods {
     private final Pod administrator;
     /** The pods that were neither stopped nor killed. */
     private final List<GroupPod> staying = new ArrayList<>();
+    /** The shards whose work has failed in any episode. */
+    private final BitSet failedShards = new BitSet();
     private int lastNumber;
     private int version;
     private boolean hasRested;
@@ -200,6 +203,13 @@ final class GroupPods {
 
     void ended(Block block, BlockEnd end) {
         moves.ended(block, end);
+        if (end instanceof BlockEnd.Failed) {
+            failedShards.set(block.shard);
+        }
+    }
+
+    BitSet failedShards() {
+        return (BitSet) failedShards.clone();
     }
 
     // ---- rest ---------------------------------------------------------------------------------------------

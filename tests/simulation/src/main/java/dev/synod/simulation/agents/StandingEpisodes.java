@@ -3,6 +3,7 @@ package dev.synod.simulation.agents;
 import static dev.synod.simulation.agents.GroupEpisodes.require;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -91,10 +92,11 @@ final class StandingEpisodes {
 
     /**
      * The probe of a new version needs the share of an old pod. It never passes if all shards are broken
-     * there, or the second one that it gets.
+     * there, or the second one that it gets. It can also need shards that have failed in an earlier version.
      */
     void rollOutWithProbe() {
         int share = episodes.shardCount() / group.staying().size();
+        BitSet failedBefore = group.failedShards();
         group.newVersion();
         GroupPod next = unready(episodes.start());
         int firstBroken = pods.any(List.of(0, 0, 1, Integer.MAX_VALUE, Integer.MAX_VALUE));
@@ -109,10 +111,11 @@ final class StandingEpisodes {
             }
         };
         probe(next, 40, passes -> {
+            long most = share + 1 + tried.stream().distinct().filter(failedBefore::get).count();
             // Further trials follow after 1, 4 and 16 s.
             boolean isRight = tried.size() > firstBroken
-                    ? !passes && tried.size() <= (firstBroken == 0 ? 4 : share + 4)
-                    : passes && tried.size() >= share && tried.size() <= share + 1;
+                    ? !passes && tried.size() <= (firstBroken == 0 ? 4 : most + 3)
+                    : passes && tried.size() >= share && tried.size() <= most;
             require(isRight, "group-probe",
                     "the probe of " + next + " gives " + passes + " after the shards " + tried);
         });
