@@ -19,6 +19,7 @@ final class Kernel {
 
     private static final int RLIMIT_LOCKS = 10;
     private static final int PR_SET_CHILD_SUBREAPER = 36;
+    private static final int SIGSTOP = 19;
     private static final int P_ALL = 0;
     private static final int P_PID = 1;
     private static final int WNOHANG = 1;
@@ -32,6 +33,11 @@ final class Kernel {
     /** Makes this process the parent of each descendant whose own parent ends. */
     static boolean adoptOrphans() {
         return call("prctl", PR_SET_CHILD_SUBREAPER, 1, 0, 0);
+    }
+
+    /** Suspends a process. */
+    static boolean suspend(ProcessHandle process) {
+        return process.isAlive() && call("kill", process.pid(), SIGSTOP, 0, 0);
     }
 
     /** The id of a child that is a zombie; 0 if no child is one, and -1 if there are no children. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
 
 /**
@@ -46,8 +47,11 @@ public final class ProcessFamily implements AutoCloseable {
     private final long number;
     private final long startTicks;
 
-    /** The command, and every process that was asked to end, until they have ended. */
-    private final Set<ProcessHandle> known = new LinkedHashSet<>();
+    /**
+     * The command, and every process that was asked to end, until they have ended. Parents come first. It is
+     * also used without the monitor, which a search holds.
+     */
+    private final Set<ProcessHandle> known = new CopyOnWriteArraySet<>();
 
     /** The processes without a running parent that the last search found. */
     private List<ProcessHandle> orphans = List.of();
@@ -156,8 +160,9 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     /** Asks every process to end (TERM), or kills it (KILL). */
-    public synchronized void end(boolean force) {
+    public void end(boolean force) {
         if (force) {
+            suspend();
             kill();
         } else {
             terminate();
@@ -165,10 +170,25 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     /**
+     * Stops the work at once, because with little processor time a search can outlast the guarantee. Unlike
+     * a killed process, a suspended one remains the parent of its children, so that the search finds them.
+     */
+    private void suspend() {
+        Set<ProcessHandle> seen = new LinkedHashSet<>();
+        for (var next = new ArrayDeque<>(known); !next.isEmpty();) {
+            ProcessHandle process = next.remove();
+            if (seen.add(process) && Kernel.suspend(process)) {
+                next.addAll(ProcessFiles.children(process));
+            }
+        }
+        known.addAll(seen);
+    }
+
+    /**
      * Sends TERM only once. All processes are found before the first one is signalled: a process may start
      * others to clean up, and these must not be signalled.
      */
-    private void terminate() {
+    private synchronized void terminate() {
         if (!asked) {
             asked = true;
             find();
@@ -190,7 +210,7 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     /** Searches twice, because a process may start another one during the first search. */
-    private void kill() {
+    private synchronized void kill() {
         known.addAll(orphans);
         known.addAll(below(known));
         known.forEach(ProcessHandle::destroyForcibly); // this finds most processes, and quickly
@@ -201,10 +221,20 @@ public final class ProcessFamily implements AutoCloseable {
     }
 
     /** Some of the processes that still run; empty if all have ended. */
-    public synchronized List<ProcessHandle> running() {
+    public List<ProcessHandle> running() {
+        List<ProcessHandle> found = runningOfKnown();
+        return found.isEmpty() ? searchRunning() : found;
+    }
+
+    private List<ProcessHandle> runningOfKnown() {
         known.removeIf(each -> !ProcessFiles.isRunning(each));
-        if (!known.isEmpty()) {
-            return List.copyOf(known);
+        return List.copyOf(known);
+    }
+
+    private synchronized List<ProcessHandle> searchRunning() {
+        List<ProcessHandle> found = runningOfKnown(); // another thread may just have found more
+        if (!found.isEmpty()) {
+            return found;
         }
         orphans = orphans.stream().filter(ProcessFiles::isRunning).toList();
         // A process that starts another one and ends may be missed while the list is read, but not twice in a

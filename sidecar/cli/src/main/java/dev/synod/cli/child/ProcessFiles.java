@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads what Linux shows about a process in {@code /proc}. */
 final class ProcessFiles {
@@ -24,6 +26,16 @@ final class ProcessFiles {
         }
         String[] fields = afterName(process).split(" ", 19); // the first has the state, the 18th the threads
         return fields.length < 19 || !"ZX".contains(fields[0]) || Integer.parseInt(fields[17]) > 1;
+    }
+
+    /** The children of a process, without a search of all processes; empty if the kernel does not list them. */
+    static List<ProcessHandle> children(ProcessHandle process) {
+        String[] threads = FOLDER.resolve(process.pid() + "/task").toFile().list();
+        return Stream.of(threads == null ? new String[0] : threads)
+                .flatMap(thread -> Stream
+                        .of(read(process, "task/" + thread + "/children").orElse("").split(" ")))
+                .filter(id -> !id.isBlank()).flatMap(id -> ProcessHandle.of(Long.parseLong(id)).stream())
+                .toList();
     }
 
     /** The time since the machine has started, in hundredths of a second; 0 if it is not known. */

@@ -87,12 +87,16 @@ public final class ReleaseOnExit implements AutoCloseable {
         return command;
     }
 
-    /** Asks a command to end, or kills it. A handover after a Ctrl-C must not interrupt its cleanup. */
+    /**
+     * Kills a command, or asks it to end. Asking begins with a search of all processes, so it has its own
+     * thread, and cannot delay a kill. A handover after a Ctrl-C must not interrupt the cleanup of a command.
+     */
     void stop(ProcessFamily command, boolean force) {
-        if (handsOver && !force && isAsked()) {
-            command.endWithThisProcess();
+        if (force) {
+            command.end(true);
         } else {
-            command.end(force);
+            Thread.ofPlatform().daemon().name("end-command")
+                    .start(handsOver && isAsked() ? command::endWithThisProcess : () -> command.end(false));
         }
     }
 

@@ -104,6 +104,29 @@ final class GuardedChildTest {
     }
 
     @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux lists the children of one process")
+    void aSlowSearchForProcessesDoesNotDelayTheEndOfTheirWork() throws Exception {
+        try (var family = ProcessFamily.start(List.of("sh", "-c", "cd \"$HERE\"; " + SLEEPER + " & wait"),
+                Map.of("HERE", folder.toString()))) {
+            await().until(there("up")::getAsBoolean);
+            var processes = List.of(family.command().toHandle(), ProcessHandle
+                    .of(Long.parseLong(Files.readString(folder.resolve("pid")).strip())).orElseThrow());
+
+            synchronized (family) { // as during a search
+                Thread.ofPlatform().start(() -> {
+                    exit.stop(family, false);
+                    exit.stop(family, true);
+                });
+                await().until(() -> processes.stream()
+                        .allMatch(
+                                each -> ProcessFiles.read(each, "status").orElse("").contains("State:\tT")));
+            }
+
+            await().until(() -> family.running().isEmpty());
+        }
+    }
+
+    @Test
     void aChildDoesNotStartOnTheRestOfAGuarantee() throws Exception {
         var child = new GuardedChild(List.of("true"), Map.of(), TTL, runningOut(() -> true), notices::add);
 

@@ -239,6 +239,7 @@ final class GroupCommandsTest {
         assertThat(List.of(first, second)).allMatch(replica -> replica.cancel(true));
     }
 
+    /** A process that is suspended for its kill, or is a zombie, does no work. */
     @Test
     void commandsThatIgnoreTermAreKilledBeforeAnotherReplicaStartsTheirShards() throws IOException {
         try (LinkProxy proxy = new LinkProxy(agent.ports().ofNative())) {
@@ -249,7 +250,7 @@ final class GroupCommandsTest {
             proxy.drop(LinkProxy.Ends.NONE);
             Future<Run> second = replica("cut --shards 16", """
                     before=$(grep -m1 "^start $SYNOD_SHARD " $LOG | cut -d' ' -f6)
-                    kill -0 $before 2>&- && note overlap
+                    ! grep -qs '^State:.[TZ]' /proc/$before/status && kill -0 $before 2>&- && note overlap
                     """ + WORKS);
 
             assertThat(awaitNotes("cut", 32)).extracting(Note::what).containsOnly("start");
