@@ -115,7 +115,11 @@ class Proxy:
                 self.refused += 1
                 client.close()
                 continue
-            ends = client, socket.create_connection(self._sidecar)
+            try:
+                ends = client, socket.create_connection(self._sidecar)
+            except ConnectionRefusedError:  # a client has outlived its test and its sidecar
+                client.close()
+                continue
             self._sockets.extend(ends)
             for pair in ends, ends[::-1]:
                 threading.Thread(target=self._copy, args=pair, daemon=True).start()

@@ -29,7 +29,7 @@ def test_a_set_and_a_bound_key_have_no_single_token(synod):
 def test_the_loss_of_one_lock_cancels_the_task_of_a_set(synod):
     async def main():
         async with synod.lock_all(["a", "b"]):
-            await asyncio.to_thread(break_lock, synod, "b")
+            break_lock(synod, "b")  # not in a thread, which would keep the locks after the block
             await asyncio.sleep(PATIENCE)
 
     with pytest.raises(LockLost, match="the lock b was lost"):
