@@ -21,6 +21,8 @@ import (
 const (
 	// outageMin is the silence that counts as an outage. A watch has a message at least every second.
 	outageMin = 2 * time.Second
+	// currentMax is the greatest age of a current cache.
+	currentMax = 5 * time.Second
 	// graceMax limits the wait for bound keys that are gone after an outage.
 	graceMax = 10 * time.Second
 )
@@ -34,7 +36,8 @@ type Cache struct {
 	life     context.Context
 	stop     context.CancelCauseFunc
 	snapshot atomic.Pointer[Snapshot]
-	current  atomic.Bool
+	// When the snapshot was last known to have all changes; nil while the cache does not follow the cluster.
+	currentAt atomic.Pointer[time.Time]
 
 	mu       sync.Mutex
 	revision int64         // the snapshot has all changes up to it; -1 before the first read
@@ -43,6 +46,8 @@ type Cache struct {
 
 	// Only for the goroutine that follows the cluster.
 	heard           time.Time
+	listed, marked  time.Time // when the last list was asked for, and the last bookmark was sent
+	clockMillis     int64     // of the member, in that bookmark
 	awaitsBoundKeys bool
 	graceUntil      time.Time
 	registered      int // the number of bound keys before the last outage
@@ -56,6 +61,7 @@ type Cache struct {
 // of all keys, so use [Cache.Snapshots] for a large cache.
 func (c *Client) Cache(ctx context.Context, prefix string, onChange func(values map[string]Value)) (*Cache, error) {
 	k := c.newCache(prefix)
+	k.listed = time.Now()
 	listing, err := c.List(forWatch(ctx), prefix)
 	if err != nil {
 		k.stop(err)
@@ -103,7 +109,7 @@ func (k *Cache) start(listed int64, onChange func(map[string]Value)) {
 	go w.run(k.life, func(ctx context.Context) error { // it only fails when the cache is closed
 		err := k.follow(ctx, w, listed)
 		listed = -1
-		k.current.Store(false)
+		k.currentAt.Store(nil)
 		k.mu.Lock()
 		defer k.mu.Unlock()
 		k.failure = err
@@ -114,6 +120,7 @@ func (k *Cache) start(listed int64, onChange func(map[string]Value)) {
 func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 	c, newest := k.client, k.snapshot.Load()
 	if revision < 0 {
+		k.listed = time.Now()
 		listing, err := c.List(ctx, k.prefix)
 		if err != nil {
 			return err
@@ -133,10 +140,24 @@ func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 		if len(changes) > 0 {
 			newest = newest.with(changes)
 		}
+		if bookmark := message.GetBookmark(); bookmark != nil {
+			k.mark(bookmark.ClockMillis)
+		}
 		k.show(newest, message.Revision)
 		return true
 	})
 }
+
+// mark handles a bookmark. It may have waited in a buffer, so only the time that has passed at the member counts.
+func (k *Cache) mark(clockMillis int64) {
+	now, passed := time.Now(), clockMillis-k.clockMillis
+	if k.clockMillis != 0 && passed > 0 && passed < now.Sub(k.marked).Milliseconds() {
+		now = later(k.marked.Add(time.Duration(passed)*time.Millisecond), k.listed)
+	}
+	k.marked, k.clockMillis = now, clockMillis
+}
+
+func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
 // show handles each message. The outage that has cut this client off may also have ended the sessions of live servers.
 func (k *Cache) show(newest *Snapshot, revision int64) {
@@ -149,7 +170,7 @@ func (k *Cache) show(newest *Snapshot, revision int64) {
 	k.heard = now
 	k.awaitsBoundKeys = newest.bound < k.registered && now.Before(k.graceUntil)
 	if k.awaitsBoundKeys {
-		k.current.Store(false)
+		k.currentAt.Store(nil)
 		return
 	}
 	k.mu.Lock()
@@ -157,7 +178,7 @@ func (k *Cache) show(newest *Snapshot, revision int64) {
 	if k.snapshot.Swap(newest) == newest {
 		revision = max(revision, k.revision)
 	}
-	k.current.Store(true)
+	k.currentAt.Store(new(later(k.listed, k.marked)))
 	k.failure = nil
 	k.reach(revision)
 }
@@ -306,8 +327,11 @@ func (k *Cache) notInCache(key string) error {
 	return invalid("the key %s is not in the cache of %s; pass the whole key, with its prefix", key, k.prefix)
 }
 
-// IsCurrent reports whether the cache follows the cluster now.
-func (k *Cache) IsCurrent() bool { return k.current.Load() && k.closedError() == nil }
+// IsCurrent reports whether the cache follows the cluster, and is at most 5 s behind.
+func (k *Cache) IsCurrent() bool {
+	at := k.currentAt.Load()
+	return at != nil && time.Since(*at) < currentMax && k.closedError() == nil
+}
 
 func (k *Cache) closedError() error {
 	for _, life := range []context.Context{k.life, k.client.life} {

@@ -1464,7 +1464,11 @@ func (x *WatchValuesResponse_Changes) GetEvents() []*ValueEvent {
 
 // A bookmark: all changes up to the revision, which a quorum confirmed, have been sent.
 type WatchValuesResponse_Bookmark struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// A monotonic clock of the member, in milliseconds. If it has advanced less than the clock of the client since an
+	// earlier bookmark, the client has fallen behind by the difference. It runs 0.1 % fast, so that a drift of the
+	// clocks does not look like a delay. Each start of a member chooses a random origin, so it can also jump.
+	ClockMillis   int64 `protobuf:"varint,1,opt,name=clock_millis,json=clockMillis,proto3" json:"clock_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1497,6 +1501,13 @@ func (x *WatchValuesResponse_Bookmark) ProtoReflect() protoreflect.Message {
 // Deprecated: Use WatchValuesResponse_Bookmark.ProtoReflect.Descriptor instead.
 func (*WatchValuesResponse_Bookmark) Descriptor() ([]byte, []int) {
 	return file_synod_coordination_v1_value_service_proto_rawDescGZIP(), []int{17, 2}
+}
+
+func (x *WatchValuesResponse_Bookmark) GetClockMillis() int64 {
+	if x != nil {
+		return x.ClockMillis
+	}
+	return 0
 }
 
 var File_synod_coordination_v1_value_service_proto protoreflect.FileDescriptor
@@ -1595,7 +1606,7 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x125\n" +
 	"\x05range\x18\x02 \x01(\v2\x1f.synod.coordination.v1.KeyRangeR\x05range\x12%\n" +
 	"\x0estart_revision\x18\x03 \x01(\x03R\rstartRevision\x12F\n" +
-	"\x11bookmark_interval\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x10bookmarkInterval\"\xab\x03\n" +
+	"\x11bookmark_interval\x18\x04 \x01(\v2\x19.google.protobuf.DurationR\x10bookmarkInterval\"\xce\x03\n" +
 	"\x13WatchValuesResponse\x12N\n" +
 	"\acreated\x18\x01 \x01(\v22.synod.coordination.v1.WatchValuesResponse.CreatedH\x00R\acreated\x12N\n" +
 	"\achanges\x18\x02 \x01(\v22.synod.coordination.v1.WatchValuesResponse.ChangesH\x00R\achanges\x12Q\n" +
@@ -1605,9 +1616,9 @@ const file_synod_coordination_v1_value_service_proto_rawDesc = "" +
 	"\n" +
 	"cluster_id\x18\x01 \x01(\tR\tclusterId\x1aD\n" +
 	"\aChanges\x129\n" +
-	"\x06events\x18\x01 \x03(\v2!.synod.coordination.v1.ValueEventR\x06events\x1a\n" +
-	"\n" +
-	"\bBookmarkB\t\n" +
+	"\x06events\x18\x01 \x03(\v2!.synod.coordination.v1.ValueEventR\x06events\x1a-\n" +
+	"\bBookmark\x12!\n" +
+	"\fclock_millis\x18\x01 \x01(\x03R\vclockMillisB\t\n" +
 	"\amessage2\x8b\a\n" +
 	"\fValueService\x12[\n" +
 	"\bGetValue\x12&.synod.coordination.v1.GetValueRequest\x1a'.synod.coordination.v1.GetValueResponse\x12a\n" +

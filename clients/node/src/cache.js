@@ -12,9 +12,9 @@ import { textOf } from "./work.js";
 /** @typedef {Record<string, string | Uint8Array> | ReadonlyMap<string, string | Uint8Array>} Initial */
 
 const PAUSE_MS = 1000;
-/** The silence that counts as an outage. A watch has a message at least every second. */
+/** The silence that counts as an outage. A watch has a bookmark at least every second. */
 const OUTAGE_MS_MIN = 2000;
-/** After this silence, the cache is not current. No timer can say that while the event loop is blocked. */
+/** The greatest age of a current cache. No timer can watch it while the event loop is blocked. */
 const CURRENT_MS = 5000;
 /** The longest wait for bound keys that are gone after an outage. */
 const GRACE_MS_MAX = 10_000;
@@ -33,10 +33,14 @@ export class Cache {
    */
   #waiters = new Set();
   #heardMs = Infinity;
+  /** When the last list was asked for. */
+  #listedMs = -Infinity;
+  /** When the last bookmark was sent, by the clock of this process and by that of the member. */
+  #mark = { atMs: -Infinity, clockMs: Infinity };
   #awaitsBoundKeys = false;
   /** Until then, the cache shows no view with fewer bound keys. */
   #grace = { untilMs: 0, boundKeys: 0 };
-  #isCurrent = false;
+  #follows = false;
   #isNotifying = false;
   #closing = new AbortController();
   /** It has its first view, or will get none. */
@@ -90,9 +94,9 @@ export class Cache {
     return /** @type {Snapshot} */ (this.#values);
   }
 
-  /** Whether it follows the cluster at this moment. */
+  /** Whether it follows the cluster, and is at most 5 s behind. */
   get isCurrent() {
-    return this.#isCurrent && !this.#isClosed && performance.now() - this.#heardMs < CURRENT_MS;
+    return this.#follows && !this.#isClosed && performance.now() - Math.max(this.#listedMs, this.#mark.atMs) < CURRENT_MS;
   }
 
   /**
@@ -200,8 +204,8 @@ export class Cache {
       this.#grace = { untilMs, boundKeys: Snapshot.boundKeys(this.#values) };
     }
     this.#awaitsBoundKeys = Snapshot.boundKeys(newest) < this.#grace.boundKeys && now < this.#grace.untilMs;
-    this.#isCurrent = !this.#awaitsBoundKeys;
-    if (!this.#isCurrent) return;
+    this.#follows = !this.#awaitsBoundKeys;
+    if (!this.#follows) return;
     if (newest !== this.#values || revision > this.#revision) this.#revision = revision;
     this.#values = newest;
     this.#error = undefined;
@@ -231,9 +235,10 @@ export class Cache {
     const { follow, log } = this.#client;
     const { signal } = this.#closing;
     const onRetry = (/** @type {unknown} */ error) => {
-      this.#isCurrent = false;
+      this.#follows = false;
       this.#error = error;
     };
+    const snapshots = (/** @type {AsyncIterable<any>} */ messages) => this.#snapshots(messages);
     let logged = "";
     while (!this.#isClosed) {
       try {
@@ -255,21 +260,33 @@ export class Cache {
       }
     }
   }
-}
 
-/**
- * Yields the values of the cluster after each message, also after a bookmark.
- * @param {AsyncIterable<any>} messages
- */
-async function* snapshots(messages) {
-  let newest = new Snapshot([]);
-  const listed = [];
-  for await (const { snapshot, changes, revision } of messages) {
-    for (const stored of snapshot?.values ?? []) listed.push(toItem(stored));
-    if (snapshot?.more) continue;
-    if (snapshot) newest = new Snapshot(listed.splice(0));
-    if (changes) newest = Snapshot.after(newest, changes.events.map(toItemChange));
-    yield { newest, revision: BigInt(revision) };
+  /**
+   * Yields the values of the cluster after each message, also after a bookmark.
+   * @param {AsyncIterable<any>} messages
+   */
+  async *#snapshots(messages) {
+    const askedMs = performance.now();
+    let newest = new Snapshot([]);
+    const listed = [];
+    for await (const { snapshot, changes, bookmark, revision } of messages) {
+      for (const stored of snapshot?.values ?? []) listed.push(toItem(stored));
+      if (snapshot?.more) continue;
+      if (snapshot) [newest, this.#listedMs] = [new Snapshot(listed.splice(0)), askedMs];
+      if (changes) newest = Snapshot.after(newest, changes.events.map(toItemChange));
+      if (bookmark) this.#markAt(Number(bookmark.clockMillis));
+      yield { newest, revision: BigInt(revision) };
+    }
+  }
+
+  /**
+   * A bookmark may have waited in a buffer, so only the time that has passed at the member counts.
+   * @param {number} clockMs
+   */
+  #markAt(clockMs) {
+    const passedMs = clockMs - this.#mark.clockMs;
+    const atMs = passedMs > 0 ? Math.max(this.#mark.atMs + passedMs, this.#listedMs) : Infinity;
+    this.#mark = { atMs: Math.min(atMs, performance.now()), clockMs };
   }
 }
 

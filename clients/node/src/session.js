@@ -130,13 +130,14 @@ export class Session {
     claim.asked++;
     this.claims.set(claim.id, claim);
     const request = claim instanceof KeptKey ? claim.newRequest() : claim.request;
-    this.#send({ hold: { id: claim.id, ...request, wait, bearerToken, jobControl: claim.isJob || undefined } });
+    this.#sendFor(claim, { hold: { id: claim.id, ...request, wait, bearerToken, jobControl: claim.isJob || undefined } });
     if (!--this.#credit) this.#ping();
   }
 
   /** @param {KeptKey} claim */
-  set({ id, value, version }) {
-    this.#send({ set: { id, value, version } });
+  set(claim) {
+    const { id, value, version } = claim;
+    this.#sendFor(claim, { set: { id, value, version } });
   }
 
   /** @param {Claim} claim */
@@ -144,7 +145,7 @@ export class Session {
     const outcome = claim.isJob || claim.place ? `JOB_OUTCOME_${claim.outcome}` : undefined;
     const graceful = claim.outcome === "LOST" && claim.error?.reason === "CLIENT_CLOSED";
     const report = outcome ? { error: claim.failure, graceful } : {};
-    if (!claim.revoked) this.#send({ drop: { id: claim.id, outcome, ...report } });
+    if (!claim.revoked) this.#sendFor(claim, { drop: { id: claim.id, outcome, ...report } });
     // The grant of a job may be on its way, so its drop is always awaited. A group can be joined again only after it.
     const isPlace = claim.target === "group";
     const awaited = claim.isJob || isPlace ? !this.#failure : (claim.granted || claim instanceof KeptKey) && this.#guaranteed;
@@ -326,6 +327,16 @@ export class Session {
   /** @param {object} message */
   #send(message) {
     if (this.opened && !this.#closing) this.#stream.send(message);
+  }
+
+  /**
+   * The change of a bound key is a write, which a new watch must not miss.
+   * @param {Claim} claim
+   * @param {object} message
+   */
+  #sendFor(claim, message) {
+    if (claim.target === "key" || claim instanceof KeptKey) this.#sidecar.afterBeginnings(() => this.#send(message));
+    else this.#send(message);
   }
 
   /** @param {unknown} cause */

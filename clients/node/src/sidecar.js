@@ -41,6 +41,8 @@ export class Sidecar {
    * @type {Set<Promise<unknown>>}
    */
   #beginnings = new Set();
+  /** @type {(() => void)[]} */
+  #heldBack = [];
   /** Whether a sidecar has ever answered. */
   reached = false;
 
@@ -138,9 +140,19 @@ export class Sidecar {
     const end = () => {
       this.#beginnings.delete(over.fired);
       over.fire();
+      if (!this.#beginnings.size) for (const write of this.#heldBack.splice(0)) write();
     };
     this.#beginnings.add(over.fired);
     await begin((error) => BUSY.includes(error.reason) && end()).finally(end);
+  }
+
+  /**
+   * Runs a write of the session when all watches have begun, and in the order of the calls.
+   * @param {() => void} write
+   */
+  afterBeginnings(write) {
+    if (this.#beginnings.size) this.#heldBack.push(write);
+    else write();
   }
 
   /**

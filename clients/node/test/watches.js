@@ -124,6 +124,22 @@ test("a write does not overtake the beginning of changes", async (t) => {
   await changes.return();
 });
 
+test("the changes of bound keys do not overtake the beginning of changes", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client();
+  const [leaving, changing] = [await client.bind("bound/a", ""), await client.register("bound/b", "")];
+  proxy.down = true; // only for new connections
+  const changes = client.changes("bound/");
+  await until(() => proxy.refused);
+  const writes = Promise.all([leaving.release(), changing.set("new"), client.bind("bound/c", ""), client.register("bound/d", "")]);
+  proxy.down = false;
+  await writes;
+  await client.put("bound/e", "");
+  const keys = [];
+  for await (const { key } of changes) if (keys.push(key.at(-1)) && key === "bound/e") break;
+  assert.equal(keys.sort().join(""), "abcde");
+});
+
 test("a write fails if changes have not begun by its timeout", async (t) => {
   const proxy = await startProxy(t);
   const client = proxy.client({ timeoutMs: 300 });
@@ -140,6 +156,22 @@ test("a cache is not current after its process was blocked", async () => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5100);
   assert.equal(cache.isCurrent, false);
   await until(() => cache.isCurrent);
+});
+
+test("a cache is not current while it reads old messages", async (t) => {
+  let clockMillis = 1000;
+  let send;
+  const { endpoint } = await listen(t, (socket) => socket.on("error", () => {}).once("data", () => {
+    socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-watches\r\n\r\n");
+    socket.once("data", (line) => {
+      send = (message) => socket.write(`${parseInt(line)} ${JSON.stringify({ ...message, revision: "1" })}\n`);
+      send({ snapshot: { values: [] } });
+    });
+  }));
+  await using cache = await sidecar.client({ endpoint }).cache("");
+  const isCurrentAfter = (ms) => (send({ bookmark: { clockMillis: `${(clockMillis += ms)}` } }), cache.isCurrent);
+  await until(() => !isCurrentAfter(1));
+  await until(() => isCurrentAfter(1000));
 });
 
 test("pauses of a busy process do not extend the wait for a server that has left", async () => {

@@ -1,4 +1,6 @@
 import asyncio
+import json
+import socket
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -77,6 +79,49 @@ def test_a_write_does_not_overtake_the_beginning_of_changes():
 
     with Client(proxy.endpoint) as client:
         asyncio.run(first_change(client))
+
+
+@pytest.mark.usefixtures("synod")
+def test_the_changes_of_bound_keys_do_not_overtake_the_beginning_of_changes():
+    proxy = Proxy()
+
+    async def changed_keys(client):
+        leaving = client.bind("bound/a").acquire()
+        proxy.down = True  # only for new connections
+        changes = client.changes_async("bound/")
+        until(lambda: proxy.refused)
+        proxy.down = False
+        leaving.release()
+        with client.bind("bound/b"), client.register("bound/c", ""):
+            keys = [(await asyncio.wait_for(anext(changes), PATIENCE)).key for _ in range(3)]
+        await changes.aclose()
+        return keys
+
+    with Client(proxy.endpoint) as client:
+        assert asyncio.run(changed_keys(client)) == ["bound/a", "bound/b", "bound/c"]
+
+
+def test_a_cache_is_not_current_while_it_reads_old_messages():
+    with socket.create_server(("127.0.0.1", 0)) as listener, Client(f"127.0.0.1:{listener.getsockname()[1]}") as client:
+        cache, clock = client.cache("", initial={}), [1000]
+        with listener.accept()[0] as connection, connection.makefile("rb") as lines:
+            while lines.readline().strip():
+                pass
+            connection.sendall(b"HTTP/1.1 101 Switching Protocols\r\nUpgrade: synod-watches\r\n\r\n")
+            id = lines.readline().split()[0]
+
+            def send(**message):
+                connection.sendall(b"%s %s\n" % (id, json.dumps(message | {"revision": "1"}).encode()))
+
+            def is_current_after(millis):
+                clock[0] += millis
+                send(bookmark={"clockMillis": str(clock[0])})
+                return cache.is_current
+
+            send(snapshot={"values": [], "more": False})
+            until(lambda: is_current_after(1))
+            until(lambda: not is_current_after(1))
+            until(lambda: is_current_after(1000))
 
 
 @pytest.mark.usefixtures("synod")

@@ -19,7 +19,7 @@ from ._watch import Steps, Value, follow, to_value
 
 OnChange = Callable[[Mapping[str, Value]], object]
 _PAUSE_SECONDS = 1
-# A watch has a message at least every second. Without one, the sidecar hangs.
+# The greatest age of a current cache. A watch has a bookmark at least every second.
 _CURRENT_SECONDS = 5
 # The silence that counts as an outage, and the longest wait for bound keys that are gone after one.
 _OUTAGE_SECONDS_MIN, _GRACE_SECONDS_MAX = 2, 10
@@ -53,7 +53,9 @@ class Cache(ProcessBound):
         self._heard = math.inf
         self._awaits_bound_keys = False
         self._grace_until, self._bound_before = -math.inf, 0
-        self._current_until = -math.inf
+        self._follows = False
+        self._listed = self._marked = -math.inf  # when the last list was asked for, and the last bookmark was sent
+        self._clock = math.inf  # of the member, in that bookmark
         self._error: SynodError | None = None
         self._is_answered = False  # it has the first values, or the watch was refused
 
@@ -67,8 +69,8 @@ class Cache(ProcessBound):
 
     @property
     def is_current(self) -> bool:
-        """Whether it follows the cluster at this moment. Otherwise it keeps its last values."""
-        return now() < self._current_until and not self._why_over()
+        """Whether it follows the cluster, and is at most 5 s behind. Otherwise it keeps its last values."""
+        return self._follows and now() - max(self._listed, self._marked) < _CURRENT_SECONDS and not self._why_over()
 
     def get(self, key: str) -> Value | None:
         """Returns the value of a key under the prefix, or None. To read several keys of one revision, use `values`."""
@@ -214,6 +216,7 @@ class Cache(ProcessBound):
             (bound.add if stored and int(stored["boundSessionId"]) else bound.discard)(key)
             return key, to_value(stored) if stored else None
 
+        asked = now()
         for message in messages:
             if page := message.get("snapshot"):
                 listed += ((each["key"], to_value(each)) for each in page["values"])
@@ -221,14 +224,21 @@ class Cache(ProcessBound):
                 if page["more"]:
                     yield []
                     continue
-                values, listed = Snapshot(listed), []
+                values, listed, self._listed = Snapshot(listed), [], asked
                 if self._values is not None and self._revision >= 0 and values == self._values:
                     values = self._values  # the outage has changed nothing
             elif events := message.get("changes", {}).get("events"):
                 values = values._after(
                     change((each.get("put") or each["deletion"])["key"], each.get("put")) for each in events
                 )
+            elif "bookmark" in message:
+                self._mark(int(message["bookmark"].get("clockMillis", 0)) / 1000)
             yield [_State(values, int(message["revision"]), len(bound))]
+
+    def _mark(self, clock: float) -> None:
+        """A bookmark may have waited in a buffer, so only the time that has passed at the member counts."""
+        passed, self._clock = clock - self._clock, clock
+        self._marked = min(now(), max(self._marked + passed, self._listed)) if passed > 0 else now()
 
     def _show(self, state: _State) -> None:
         """The outage that has cut this client off may also have ended the sessions of live servers."""
@@ -239,10 +249,10 @@ class Cache(ProcessBound):
             self._bound_before = self._bound
         self._awaits_bound_keys = state.bound < self._bound_before and now() < self._grace_until
         if self._awaits_bound_keys:
-            self._current_until = -math.inf
+            self._follows = False
             return
         previous, self._values, self._bound = self._values, state.values, state.bound
-        self._current_until, self._error = now() + _CURRENT_SECONDS, None
+        self._follows, self._error = True, None
         self._revision = max(state.revision, self._revision) if state.values is previous else state.revision
         if previous is None:
             self._begin_reports(state.values)
@@ -254,7 +264,7 @@ class Cache(ProcessBound):
             start_thread("synod-on-change", partial(self._report_all, self._on_change, first))
 
     def _interrupt(self, error: SynodError) -> None:
-        self._current_until, self._error = -math.inf, error
+        self._follows, self._error = False, error
 
     # For the thread of on_change, which may fall behind, and then skips views.
 

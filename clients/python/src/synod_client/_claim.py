@@ -77,6 +77,10 @@ class Claim:
         return self.kind == "job"
 
     @property
+    def is_key(self) -> bool:
+        return self.kind in ("key", "registration")
+
+    @property
     def is_assigned(self) -> bool:
         """Whether the sidecar gives work to it, which a client that stops does not take."""
         return self.kind in ("job", "group", "shardOf")

@@ -6,13 +6,11 @@ threads, the application sends its own `hold` or `drop` if the mutex is free, bu
 """
 
 import _thread
-import atexit
 import itertools
 import math
 import os
 import threading
 import time
-import weakref
 from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -21,6 +19,7 @@ from typing import Any
 
 from ._claim import Claim, KeptKey, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
+from ._process import sessions
 from ._retirement import Retirement
 from ._sidecar import CALLS_MAX, RETRY_SECONDS, SILENCE_SECONDS, Message, Sidecar
 from ._startup import PAUSE_SECONDS
@@ -72,7 +71,7 @@ class Session:
         self._sending = False  # the application has the mutex
         self._next_sweep = 0.0
         self._guaranteed = False
-        _sessions.add(self)
+        sessions.add(self)
 
     # For the threads of the application.
 
@@ -131,6 +130,11 @@ class Session:
                     self._mutex.release()
                 raise
         self._changed.append(claim)
+        self._wake()
+
+    def reconcile_keys(self) -> None:
+        """Sends the changes of bound keys that have waited for the beginning of a watch."""
+        self._changed.extend([claim for claim in self._claims.copy() if claim.is_key])
         self._wake()
 
     def until_decided(self, claim: Claim) -> float:
@@ -288,6 +292,8 @@ class Session:
     def _send(self, claim: Claim) -> bool:
         """Sends the message that is due for a claim, if any. It changes no other claim, since it may be interrupted."""
         stream = self._stream
+        if claim.is_key and self.sidecar.beginnings:
+            return False
         if claim.is_job and not claim.granted and self._signalled.has_freed_run(claim.name):
             claim.end(SynodError("Its previous run has lost its lock, but still works in this process.", "JOB_NOT_DUE"))
         if claim.ended:
@@ -573,28 +579,3 @@ def _until_finished(claim: Claim, deadline: float) -> float:
 
 def _until_stored(claim: Claim, deadline: float) -> float:
     return 0 if claim.freed or not claim.id or claim.inherited() else deadline - now()
-
-
-def end_all_work() -> None:
-    """Without this, the threads of jobs and shards would stop with the process, in the middle of their work."""
-    sessions = [session for session in list(_sessions) if not session.inherited()]
-    for session in sessions:
-        session.stopping = True
-    for session in sessions:
-        session.end_work()
-
-
-def end_all_serving() -> None:
-    for session in list(_sessions):
-        if not session.inherited():
-            session.end_serving()
-
-
-def _after_fork() -> None:
-    for session in list(_sessions):
-        session.inherited()
-
-
-_sessions: weakref.WeakSet[Session] = weakref.WeakSet()
-os.register_at_fork(after_in_child=_after_fork)
-atexit.register(end_all_work)  # at the import, so that it runs after the functions of the application

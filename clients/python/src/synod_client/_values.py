@@ -179,7 +179,7 @@ class ValueCalls(Calls):
 
         session = self._session()
         stream = partial(follow, session, self._path("changes", prefix), read, lambda: position)
-        return stream() if from_revision else begun(session.sidecar, stream, blocking)
+        return stream() if from_revision else begun(session, stream, blocking)
 
 
 def _changes_of(batches: Generator[Batch]) -> Generator[Change]:

@@ -14,7 +14,7 @@ from ._arguments import require_function
 from ._errors import BUSY, SynodError, forked, from_sidecar, is_temporary, log
 from ._session import Session
 from ._shared_watches import SharedWatches
-from ._sidecar import RETRY_SECONDS, Message, Sidecar
+from ._sidecar import RETRY_SECONDS, Message
 from ._waiting import now, start_thread
 
 type OnError = Callable[[SynodError], object]
@@ -118,14 +118,15 @@ def follow[State](
             time.sleep(RETRY_SECONDS)
 
 
-def begun[State](sidecar: Sidecar, stream: Callable[[OnError], Progress[State]], blocking: bool) -> Progress[State]:
+def begun[State](session: Session, stream: Callable[[OnError], Progress[State]], blocking: bool) -> Progress[State]:
     """Reads the first message of a stream now, which must have no state. A loop that starts later misses nothing."""
-    first, writable = Future[object](), Future[None]()
+    first, writable, sidecar = Future[object](), Future[None](), session.sidecar
 
     def allow_writes() -> None:
         if not writable.done():
             sidecar.beginnings.discard(writable)
             writable.set_result(None)
+            session.reconcile_keys()
 
     def on_error(error: SynodError) -> None:
         if not first.done() and error.reason in BUSY:  # a sidecar that is too busy for a watch may still accept writes

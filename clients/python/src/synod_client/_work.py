@@ -16,7 +16,7 @@ from ._claim import FAILED, LOST, NOT_STARTED, SUCCEEDED, Claim
 from ._decorator import finished, refuse_generator
 from ._errors import InvalidArgument, LockLost, SynodError, log
 from ._hold import Hold
-from ._session import end_all_serving, end_all_work
+from ._process import end_all_serving, end_all_work
 from ._waiting import start_thread
 
 _ERROR_LENGTH_MAX = 200

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cache implements AutoCloseable {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** A list is current for this long without a watch, which needs as long to notice a lost quorum. */
-    private static final long LISTED_NANOS = TimeUnit.SECONDS.toNanos(3);
+    /** The greatest age of a current cache. */
+    private static final long CURRENT_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
     /** The silence that counts as an outage. A watch has a message at least every second. */
     private static final long OUTAGE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
     /** The longest wait for bound keys that are gone after an outage. */
@@ -39,6 +39,7 @@ public final class Cache implements AutoCloseable {
     /** Changes the view, for one watch after the other. It never waits for the listener. */
     private final Callbacks.Queue queue;
     private final Callbacks.Queue listenerQueue;
+    private final Lag lag;
     /** The newest view, until the listener gets it. */
     private final AtomicReference<@Nullable Map<String, KeyValue>> unreported = new AtomicReference<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -55,7 +56,6 @@ public final class Cache implements AutoCloseable {
     private volatile long graceUntilNanos;
     private int boundBeforeOutage;
     private volatile @Nullable ValueWatch watch;
-    private volatile long listedNanos;
     /** Whether a watch or a list has failed since a watch last worked. */
     private volatile boolean hasFailed;
     private volatile boolean hasWarned;
@@ -67,11 +67,12 @@ public final class Cache implements AutoCloseable {
         this.listener = listener;
         queue = client.callbacks().newWatchQueue();
         listenerQueue = client.callbacks().newWatchQueue();
+        lag = new Lag(client.time());
         Futures.whenDone(closed, (nothing, failure) -> locked(advanced::signalAll));
     }
 
     Cache opened() {
-        follow(source.list(KeyRange.prefix(prefix)));
+        listAndFollow();
         client.link().trackService(closed);
         return this;
     }
@@ -195,11 +196,11 @@ public final class Cache implements AutoCloseable {
         }
     }
 
-    /** Returns whether the cache follows the cluster now; see {@link Watch#isCurrent}. */
+    /** Returns whether the cache follows the cluster, and is at most 5 s behind. */
     public boolean isCurrent() {
         ValueWatch now = watch;
-        return !closed.isDone() && revision >= 0 && !awaitsBoundKeys && now != null && (now.isCurrent()
-                || !hasFailed && !now.hasBroken() && client.time().nanos() - listedNanos < LISTED_NANOS);
+        return !closed.isDone() && revision >= 0 && !awaitsBoundKeys && now != null
+                && (now.isCurrent() || !hasFailed && !now.hasBroken()) && lag.nanos() < CURRENT_NANOS_MAX;
     }
 
     /**
@@ -231,15 +232,18 @@ public final class Cache implements AutoCloseable {
     }
 
     /** Call while no watch runs. */
-    private void follow(Listing listing) {
+    private void listAndFollow() {
+        long askedNanos = client.time().nanos();
+        Listing listing = source.list(KeyRange.prefix(prefix));
         Snapshot listed = Snapshot.of(listing.values());
         newest = watch != null && listed.equals(view) ? view : listed;
-        listedNanos = client.time().nanos();
+        lag.listed(askedNanos);
         if (watch == null) {
             hasFailed = false; // only lists have failed so far
         }
         var next =
-                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue);
+                new ValueWatch(client, KeyRange.prefix(prefix), listing.revision() + 1, new Changes(), queue,
+                        lag);
         watch = next;
         locked(() -> show(listing.revision()));
         Futures.whenDone(next.opened().ended(), (nothing, failure) -> {
@@ -270,7 +274,7 @@ public final class Cache implements AutoCloseable {
     private void listAgain() {
         try {
             if (!closed.isDone()) {
-                follow(source.list(KeyRange.prefix(prefix)));
+                listAndFollow();
             }
         } catch (RuntimeException failure) {
             listAgainAfter(failure);

@@ -20,6 +20,7 @@ final class ValueWatch implements Watch {
     private final KeyRange range;
     private final ValueListener listener;
     private final Callbacks.Queue queue;
+    private final Lag lag;
     private final ResumingStream<WatchValuesRequest, WatchValuesResponse> stream;
     private final ResumingStream.Bookmarks bookmarks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -35,6 +36,13 @@ final class ValueWatch implements Watch {
     private volatile boolean hasBroken;
 
     ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue) {
+        this(client, range, from, listener, queue, new Lag(client.time()));
+    }
+
+    /** @param lag gets each bookmark just before the listener */
+    ValueWatch(Client client, KeyRange range, long from, ValueListener listener, Callbacks.Queue queue,
+            Lag lag) {
+        this.lag = lag;
         this.client = client;
         this.range = range;
         this.from = from;
@@ -163,7 +171,10 @@ final class ValueWatch implements Watch {
             if (!fresh.isEmpty()) {
                 deliver(() -> listener.onChanges(List.copyOf(fresh), revision), more);
             } else if (message.hasBookmark()) {
-                deliver(() -> listener.onProgress(revision), more);
+                deliver(() -> {
+                    lag.mark(message.getBookmark().getClockMillis());
+                    listener.onProgress(revision);
+                }, more);
             } else {
                 more.run();
             }

@@ -427,6 +427,27 @@ class WatchTest {
     }
 
     @Test
+    void aCacheIsNotCurrentWhileItReadsOldMessages() throws Exception {
+        var stopped = SkippingTime.stopped();
+        try (Coordination busy = sidecar.client().withoutSession().time(stopped).connect()) {
+            Cache cache = busy.values().cache("a/");
+            StreamObserver<WatchValuesResponse> watch = stream();
+            for (int revision = 1; revision <= 4; revision++) {
+                stopped.pauseProcess(TimeUnit.SECONDS.toNanos(2));
+                watch.onNext(bookmark(revision - 1, 1_000 + revision));
+                String key = "a/" + revision;
+                watch.onNext(changes(revision, put(key, revision)));
+                await().until(() -> cache.get(key).isPresent());
+            }
+            assertThat(cache.isCurrent()).isFalse();
+
+            watch.onNext(bookmark(4, 7_000));
+
+            await().until(cache::isCurrent);
+        }
+    }
+
+    @Test
     void aCacheRefusesOtherKeysAndReadsAfterAClose() {
         Cache cache = coordination.values().cache("a/");
         assertThatThrownBy(() -> cache.get("b/1")).isInstanceOf(IllegalArgumentException.class);
@@ -546,6 +567,11 @@ class WatchTest {
     private static WatchValuesResponse begun(long revision) {
         return WatchValuesResponse.newBuilder().setRevision(revision)
                 .setCreated(WatchValuesResponse.Created.getDefaultInstance()).build();
+    }
+
+    private static WatchValuesResponse bookmark(long revision, long clockMillis) {
+        return WatchValuesResponse.newBuilder().setRevision(revision)
+                .setBookmark(WatchValuesResponse.Bookmark.newBuilder().setClockMillis(clockMillis)).build();
     }
 
     private static WatchValuesResponse changes(long revision, ValueEvent... events) {

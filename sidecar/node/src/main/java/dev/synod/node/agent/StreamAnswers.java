@@ -65,7 +65,7 @@ final class StreamAnswers extends SimpleForwardingServerCall<byte[], byte[]> {
     public void sendMessage(byte[] message) {
         Summaries.Summary summary = summaries.of(message);
         if (summary.isBookmark()) {
-            feed.addIfIdle(message, summary.revision());
+            feed.addBookmark(message, summary.revision());
         } else {
             feed.add(copies.shared(summaries.shownTo(application, message), summary.revision()),
                     summary.events(), summary.revision());

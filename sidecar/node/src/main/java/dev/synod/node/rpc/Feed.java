@@ -83,7 +83,7 @@ public final class Feed<T> {
     /** One message alone may be larger than the limits. */
     private boolean isTooFar(int events, int bytes) {
         CallLimits limits = backlog.limits();
-        return !waiting.isEmpty() && (eventsWaiting + events > limits.backlogEventsMax()
+        return eventsWaiting > 0 && (eventsWaiting + events > limits.backlogEventsMax()
                 || bytesWaiting + bytes > limits.backlogBytesMax());
     }
 
@@ -108,9 +108,14 @@ public final class Feed<T> {
         fail(Errors.slowConsumer(backlog.limits(), revisionSent));
     }
 
-    /** Sends a message without new data, unless other messages are waiting. */
-    public void addIfIdle(T message, long revision) {
-        if (waiting.isEmpty() && out.isReady()) {
+    /**
+     * Sends a message without new data. It also waits behind changes, so that a busy stream has bookmarks. It
+     * is left out if it would be the only reason to keep memory, or to end the stream.
+     */
+    public void addBookmark(T message, long revision) {
+        if (waiting.isEmpty()
+                ? out.isReady()
+                : waiting.getLast().events > 0 && !isTooFar(0, Messages.bytes(message))) {
             add(message, 0, revision);
         }
     }

@@ -47,6 +47,7 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The service for values. */
 final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
@@ -299,6 +300,12 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
     /** The messages of a watch of values. */
     private record ValueWords(Namespace namespace, boolean hasRecords)
             implements Watch.Words<WatchValuesResponse> {
+        /** The clocks of two members must not be close, or a move between them could look like a delay. */
+        private static final long CLOCK_ORIGIN_MILLIS =
+                ThreadLocalRandom.current().nextLong(1L << 50, 1L << 52);
+        /** A little less than a millisecond, because the clock of a client may be faster. */
+        private static final long CLOCK_TICK_NANOS = 999_000;
+
         @Override
         public boolean shows(StateEvent event) {
             return event instanceof StateEvent.OfValue change
@@ -326,7 +333,8 @@ final class ValueService extends ValueServiceGrpc.ValueServiceImplBase {
         @Override
         public WatchValuesResponse bookmark(long revision) {
             return WatchValuesResponse.newBuilder()
-                    .setBookmark(WatchValuesResponse.Bookmark.getDefaultInstance())
+                    .setBookmark(WatchValuesResponse.Bookmark.newBuilder()
+                            .setClockMillis(CLOCK_ORIGIN_MILLIS + System.nanoTime() / CLOCK_TICK_NANOS))
                     .setRevision(revision)
                     .build();
         }

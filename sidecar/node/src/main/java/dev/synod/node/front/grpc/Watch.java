@@ -116,7 +116,7 @@ final class Watch<T extends MessageLite> {
             }
             case WatchNotice.Started n -> show(state, n.revision());
             case WatchNotice.Changes n -> feed.add(changes(state, n), n.events().size(), n.revision());
-            case WatchNotice.Bookmark n -> feed.addIfIdle(words.bookmark(n.revision()), n.revision());
+            case WatchNotice.Bookmark n -> feed.addBookmark(words.bookmark(n.revision()), n.revision());
             case WatchNotice.Reset n -> show(state, n.revision());
             case WatchNotice.Ended n -> feed.fail(ended(n.reason(), n.current()));
         }

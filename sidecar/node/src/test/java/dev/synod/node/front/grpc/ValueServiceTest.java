@@ -31,6 +31,9 @@ import dev.synod.coordination.v1.WatchValuesResponse;
 import dev.synod.member.Failure;
 import dev.synod.node.Form;
 import io.grpc.Status;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -471,6 +474,34 @@ class ValueServiceTest {
         watch.cancel();
 
         await().until(() -> served.coordinator.watches() == 0);
+    }
+
+    @Test
+    void aReaderThatIsBehindGetsBookmarksWithTheTimeAtWhichTheyWereTrue() {
+        var slow = new Received<WatchValuesResponse>(false);
+        ValueServiceGrpc.newStub(served.channel)
+                .watchValues(WatchValuesRequest.newBuilder().setRange(prefix("")).build(), slow);
+        await().until(() -> served.coordinator.watches() == 1);
+        for (int i = 0; i < 3; i++) {
+            put("a", "x".repeat(1 << 20)); // more than the buffers of the connection hold
+        }
+        long beganNanos = System.nanoTime();
+        for (int i = 0; i < 5; i++) {
+            put("a", "small");
+            served.coordinator.bookmark();
+            long markedNanos = System.nanoTime();
+            await().until(() -> System.nanoTime() - markedNanos > 20_000_000); // the clock has advanced
+        }
+        long last = put("a", "last");
+        long tookMillis = Duration.ofNanos(System.nanoTime() - beganNanos).toMillis();
+
+        slow.read(Integer.MAX_VALUE);
+
+        List<Long> clocks = Stream.generate(slow::next).takeWhile(message -> message.getRevision() < last)
+                .filter(WatchValuesResponse::hasBookmark).map(each -> each.getBookmark().getClockMillis())
+                .toList();
+        assertThat(clocks).hasSizeGreaterThan(1).isSorted();
+        assertThat(clocks.getLast() - clocks.getFirst()).isBetween(1L, tookMillis);
     }
 
     @Test
