@@ -86,10 +86,11 @@ public final class UpgradeHold {
     public static String ofPort(CoordinationClusterSpec spec) {
         return spec.access().rules().isEmpty() ? """
                 keys, locks and elections are open to all clients, and any change of spec.access closes \
-                them. Set spec.access.rules to the rules that their clients need, or keep them open with \
-                [{clients: ["*"], verbs: ["*"], namespace: "*"}]""" : """
+                them. Set spec.access.rules to the rules that their clients need, or keep them open to \
+                clients outside teams with [{clients: ["*"], verbs: ["*"], namespace: "*"}]""" : """
                 ZooKeeper's port is open to all clients, and any change of spec.access closes it. Set \
-                spec.access.zookeeper.rules to the rules that its clients need, or keep it open with \
+                spec.access.zookeeper.rules to the rules that its clients need, or keep it open to \
+                clients outside teams with \
                 [{clients: ["*", anonymous], verbs: [read, write], paths: [/]}]""";
     }
 }

@@ -105,11 +105,11 @@ record Reading(
                         .orElse(List.of()).stream()
                         .map(it -> new Allowed(it.namespace(), it.namespace(), it.synodNamespace())).toList();
         List<String> reasons = new ArrayList<>();
-        UpgradeHold.ofTeams(desired.spec(), listed).ifPresent(reasons::add);
-        if (desired.keepsPortOpen()) {
+        if (desired.keepsPortOpen()) { // first, because a rule for a team would close the port
             reasons.add(UpgradeHold.ofPort(desired.spec()));
         }
-        return String.join(". Also, ", reasons);
+        UpgradeHold.ofTeams(desired.spec(), listed).ifPresent(reasons::add);
+        return String.join(". Do that first. Also, ", reasons);
     }
 
     private static Reading checked(CoordinationCluster cluster, ObservedObjects objects,

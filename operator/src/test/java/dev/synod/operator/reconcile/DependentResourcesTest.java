@@ -156,6 +156,18 @@ final class DependentResourcesTest {
         assertThat(rules()).as("with the previous spec").isEqualTo(closed);
     }
 
+    @Test
+    void anOpenPortIsNamedBeforeTheTeamsWhoseRulesWouldCloseIt() {
+        listedByTheLastRelease("a");
+        CoordinationCluster cluster =
+                teams(NEXT + "sidecar: {ports: {zookeeper: 2181}}\naccess: {zookeeper: {}}\n", "a");
+        allowedAfterPass(cluster);
+        String open = "# Written from spec.access\n* * *\nmode paths enforce\napplication * path:/\n";
+        api.has(ACCESS, new ConfigMapBuilder(access()).addToData("rules", open).build());
+
+        assertThat(hold(cluster)).containsSubsequence("Set spec.access.rules", "first", "Set synodNamespace");
+    }
+
     /** Why the members keep their image; empty if they get that of the spec. */
     private String hold(CoordinationCluster cluster) {
         Reading read = Reading.of(cluster, new ApiReader(api.client, () -> now), SETTINGS);
