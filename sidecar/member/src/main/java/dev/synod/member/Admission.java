@@ -268,6 +268,13 @@ final class Admission {
             }
             return null;
         }
+        if (growth.kind() == Growth.Kind.CHECKED_BY_STORE && growth.namespaces().isEmpty()) {
+            // A few nodes pass as locks do, because the locks of ZooKeeper's clients are nodes.
+            return state.storeMemoryBytesOf("") > memoryMax / TEAM_PART
+                    && endangersTeams(Admission::forValues, growth, commandBytes)
+                            ? keptForTeams("outside /teams")
+                            : null;
+        }
         if (growth.namespaces().isEmpty() || !isCrowded(Admission::forValues, growth, commandBytes)) {
             return null;
         }
@@ -277,10 +284,13 @@ final class Admission {
     }
 
     private String keptForTeams(Growth growth) {
+        return keptForTeams("in namespace \"%s\"".formatted(growth.namespaces().getFirst()));
+    }
+
+    private String keptForTeams(String place) {
         return """
                 the rest of the state is kept for other teams, of which each can use %s bytes of memory; \
-                free space in namespace "%s", or raise the size of the state"""
-                .formatted(context.shares.share(), growth.namespaces().getFirst());
+                free space %s, or raise the size of the state""".formatted(context.shares.share(), place);
     }
 
     /** With many teams, guaranteed shares are small. So the last free eighth is for those who have little. */

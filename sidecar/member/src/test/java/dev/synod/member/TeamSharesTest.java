@@ -231,6 +231,20 @@ final class TeamSharesTest {
     }
 
     @Test
+    void nodesOutsideTheTeamsLeaveTheirShares() {
+        List<String> teams = separate(3);
+        long session = session("anybody");
+
+        assertThat(fill(i -> create(session, i, "/" + i))).contains("outside /teams");
+
+        assertThat(node.member.state().bytes()).isGreaterThan((2 << 20) / 3);
+        for (String team : teams) {
+            fill(i -> put(team + "/" + i));
+            assertThat(node.member.state().memoryBytesOf(team) * 3 / 4).isGreaterThan(guaranteed(3));
+        }
+    }
+
+    @Test
     void storedRepliesStopOnlyTheirSessionUntilItAcknowledgesThem() {
         put("greedy/a");
         long session = session("greedy");

@@ -42,6 +42,7 @@ final class Footprint {
     private final Map<String, Long> sessionsByTeam = new TreeMap<>();
     private final Map<String, Long> claimsByNamespace = new TreeMap<>();
     private long total;
+    private long inStoresWithoutNamespace;
 
     /** Bytes of memory that all elements take. */
     long total() {
@@ -58,9 +59,9 @@ final class Footprint {
         return claimsByNamespace.getOrDefault(namespace, 0L);
     }
 
-    /** Bytes of memory that stores take for a namespace. */
+    /** Bytes of memory that stores take for a namespace; with an empty one, for none. */
     long inStores(String namespace) {
-        return inStores.getOrDefault(namespace, 0L);
+        return namespace.isEmpty() ? inStoresWithoutNamespace : inStores.getOrDefault(namespace, 0L);
     }
 
     /** Bytes of memory that the sessions of a {@linkplain Session#team team} take. */
@@ -94,6 +95,7 @@ final class Footprint {
     void changeInStore(String namespace, long bytes) {
         int before = inStores.size();
         count(inStores, namespace, bytes);
+        inStoresWithoutNamespace += namespace.isEmpty() ? bytes : 0;
         total += bytes + (inStores.size() - before) * ofNamespace(namespace);
     }
 

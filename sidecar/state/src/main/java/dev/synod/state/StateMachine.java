@@ -320,7 +320,7 @@ public final class StateMachine {
         return ledger.tally().footprint().ofClaims(namespace);
     }
 
-    /** The memory that stores take for a namespace, in addition to {@link #memoryBytesOf}. */
+    /** What stores take in addition to {@link #memoryBytesOf}; with an empty namespace, for none. */
     public long storeMemoryBytesOf(String namespace) {
         return ledger.tally().footprint().inStores(namespace);
     }
