@@ -364,8 +364,8 @@ public record JobRecord(JobSettings.Stored settings, String writer, long mark, l
         Trigger trigger = requests.trigger();
         if (trigger != null && trigger.isForPastTime() && !refusal.exists()) {
             return """
-                    no replica has taken the trigger for a past time; with --once, that needs a start at \
-                    which nothing else is due""";
+                    no replica has taken the trigger for a past time; with --once, start a pod while nothing \
+                    else is due, for example with kubectl create job --from=cronjob/NAME""";
         }
         return "no replica has taken the run that is due" + (refusal.exists() ? "; " + refusal.text : "");
     }
