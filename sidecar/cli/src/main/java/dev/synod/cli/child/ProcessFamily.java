@@ -54,7 +54,7 @@ public final class ProcessFamily implements AutoCloseable {
     private final Set<ProcessHandle> known = new CopyOnWriteArraySet<>();
 
     /** The processes without a running parent that the last search found. */
-    private List<ProcessHandle> orphans = List.of();
+    private volatile List<ProcessHandle> orphans = List.of();
 
     private boolean asked;
 
@@ -175,7 +175,9 @@ public final class ProcessFamily implements AutoCloseable {
      */
     private void suspend() {
         Set<ProcessHandle> seen = new LinkedHashSet<>();
-        for (var next = new ArrayDeque<>(known); !next.isEmpty();) {
+        var next = new ArrayDeque<>(known);
+        next.addAll(orphans);
+        while (!next.isEmpty()) {
             ProcessHandle process = next.remove();
             if (seen.add(process) && Kernel.suspend(process)) {
                 next.addAll(ProcessFiles.children(process));

@@ -28,7 +28,7 @@ final class ProcessFiles {
         return fields.length < 19 || !"ZX".contains(fields[0]) || Integer.parseInt(fields[17]) > 1;
     }
 
-    /** The children of a process, without a search of all processes; empty if the kernel does not list them. */
+    /** The children of a process, without a search of all; empty if the kernel does not list them. */
     static List<ProcessHandle> children(ProcessHandle process) {
         String[] threads = FOLDER.resolve(process.pid() + "/task").toFile().list();
         return Stream.of(threads == null ? new String[0] : threads)

@@ -94,9 +94,13 @@ public final class ReleaseOnExit implements AutoCloseable {
     void stop(ProcessFamily command, boolean force) {
         if (force) {
             command.end(true);
-        } else {
-            Thread.ofPlatform().daemon().name("end-command")
-                    .start(handsOver && isAsked() ? command::endWithThisProcess : () -> command.end(false));
+            return;
+        }
+        Runnable ask = handsOver && isAsked() ? command::endWithThisProcess : () -> command.end(false);
+        try {
+            Thread.ofPlatform().daemon().name("end-command").start(ask);
+        } catch (OutOfMemoryError e) {
+            ask.run(); // the container has reached its limit of processes and threads
         }
     }
 
