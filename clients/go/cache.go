@@ -46,8 +46,7 @@ type Cache struct {
 
 	// Only for the goroutine that follows the cluster.
 	heard           time.Time
-	listed, marked  time.Time // when the last list was asked for, and the last bookmark was sent
-	clockMillis     int64     // of the member, in that bookmark
+	lag             lag
 	awaitsBoundKeys bool
 	graceUntil      time.Time
 	registered      int // the number of bound keys before the last outage
@@ -61,7 +60,7 @@ type Cache struct {
 // of all keys, so use [Cache.Snapshots] for a large cache.
 func (c *Client) Cache(ctx context.Context, prefix string, onChange func(values map[string]Value)) (*Cache, error) {
 	k := c.newCache(prefix)
-	k.listed = time.Now()
+	k.lag = lag{complete: time.Now()}
 	listing, err := c.List(forWatch(ctx), prefix)
 	if err != nil {
 		k.stop(err)
@@ -120,7 +119,7 @@ func (k *Cache) start(listed int64, onChange func(map[string]Value)) {
 func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 	c, newest := k.client, k.snapshot.Load()
 	if revision < 0 {
-		k.listed = time.Now()
+		k.lag = lag{complete: time.Now()}
 		listing, err := c.List(ctx, k.prefix)
 		if err != nil {
 			return err
@@ -141,23 +140,12 @@ func (k *Cache) follow(ctx context.Context, w *watcher, revision int64) error {
 			newest = newest.with(changes)
 		}
 		if bookmark := message.GetBookmark(); bookmark != nil {
-			k.mark(bookmark.ClockMillis)
+			k.lag.mark(bookmark.ClockMillis)
 		}
 		k.show(newest, message.Revision)
 		return true
 	})
 }
-
-// mark handles a bookmark. It may have waited in a buffer, so only the time that has passed at the member counts.
-func (k *Cache) mark(clockMillis int64) {
-	now, passed := time.Now(), clockMillis-k.clockMillis
-	if k.clockMillis != 0 && passed > 0 && passed < now.Sub(k.marked).Milliseconds() {
-		now = later(k.marked.Add(time.Duration(passed)*time.Millisecond), k.listed)
-	}
-	k.marked, k.clockMillis = now, clockMillis
-}
-
-func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }
 
 // show handles each message. The outage that has cut this client off may also have ended the sessions of live servers.
 func (k *Cache) show(newest *Snapshot, revision int64) {
@@ -178,7 +166,7 @@ func (k *Cache) show(newest *Snapshot, revision int64) {
 	if k.snapshot.Swap(newest) == newest {
 		revision = max(revision, k.revision)
 	}
-	k.currentAt.Store(new(later(k.listed, k.marked)))
+	k.currentAt.Store(new(k.lag.complete))
 	k.failure = nil
 	k.reach(revision)
 }

@@ -1467,7 +1467,7 @@ type WatchValuesResponse_Bookmark struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// A monotonic clock of the member, in milliseconds. If it has advanced less than the clock of the client since an
 	// earlier bookmark, the client has fallen behind by the difference. It runs 0.1 % fast, so that a drift of the
-	// clocks does not look like a delay. Each start of a member chooses a random origin, so it can also jump.
+	// clocks does not look like a delay. It jumps when the watch moves to another member, or the member restarts.
 	ClockMillis   int64 `protobuf:"varint,1,opt,name=clock_millis,json=clockMillis,proto3" json:"clock_millis,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

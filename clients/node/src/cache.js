@@ -1,6 +1,7 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { isUnder, toData, toName, toNumber } from "./data.js";
 import { check, closed, invalid, show, SynodError } from "./errors.js";
+import { Lag } from "./lag.js";
 import { readOptions } from "./options.js";
 import { Snapshot } from "./snapshot.js";
 import { toValue } from "./transaction.js";
@@ -33,10 +34,7 @@ export class Cache {
    */
   #waiters = new Set();
   #heardMs = Infinity;
-  /** When the last list was asked for. */
-  #listedMs = -Infinity;
-  /** When the last bookmark was sent, by the clock of this process and by that of the member. */
-  #mark = { atMs: -Infinity, clockMs: Infinity };
+  #lag = new Lag();
   #awaitsBoundKeys = false;
   /** Until then, the cache shows no view with fewer bound keys. */
   #grace = { untilMs: 0, boundKeys: 0 };
@@ -96,7 +94,7 @@ export class Cache {
 
   /** Whether it follows the cluster, and is at most 5 s behind. */
   get isCurrent() {
-    return this.#follows && !this.#isClosed && performance.now() - Math.max(this.#listedMs, this.#mark.atMs) < CURRENT_MS;
+    return this.#follows && !this.#isClosed && this.#lag.ms < CURRENT_MS;
   }
 
   /**
@@ -272,21 +270,14 @@ export class Cache {
     for await (const { snapshot, changes, bookmark, revision } of messages) {
       for (const stored of snapshot?.values ?? []) listed.push(toItem(stored));
       if (snapshot?.more) continue;
-      if (snapshot) [newest, this.#listedMs] = [new Snapshot(listed.splice(0)), askedMs];
+      if (snapshot) {
+        newest = new Snapshot(listed.splice(0));
+        this.#lag.listed(askedMs);
+      }
       if (changes) newest = Snapshot.after(newest, changes.events.map(toItemChange));
-      if (bookmark) this.#markAt(Number(bookmark.clockMillis));
+      if (bookmark) this.#lag.mark(Number(bookmark.clockMillis));
       yield { newest, revision: BigInt(revision) };
     }
-  }
-
-  /**
-   * A bookmark may have waited in a buffer, so only the time that has passed at the member counts.
-   * @param {number} clockMs
-   */
-  #markAt(clockMs) {
-    const passedMs = clockMs - this.#mark.clockMs;
-    const atMs = passedMs > 0 ? Math.max(this.#mark.atMs + passedMs, this.#listedMs) : Infinity;
-    this.#mark = { atMs: Math.min(atMs, performance.now()), clockMs };
   }
 }
 

@@ -41,8 +41,11 @@ export class Sidecar {
    * @type {Set<Promise<unknown>>}
    */
   #beginnings = new Set();
-  /** @type {(() => void)[]} */
-  #heldBack = [];
+  /**
+   * The last write of the session that waits for them.
+   * @type {Promise<void> | undefined}
+   */
+  #heldBack;
   /** Whether a sidecar has ever answered. */
   reached = false;
 
@@ -140,19 +143,23 @@ export class Sidecar {
     const end = () => {
       this.#beginnings.delete(over.fired);
       over.fire();
-      if (!this.#beginnings.size) for (const write of this.#heldBack.splice(0)) write();
     };
     this.#beginnings.add(over.fired);
     await begin((error) => BUSY.includes(error.reason) && end()).finally(end);
   }
 
   /**
-   * Runs a write of the session when all watches have begun, and in the order of the calls.
+   * Runs a write of the session when the earlier watches have begun, and in the order of the calls. The wait is limited,
+   * because a release must be sent before its caller gives up.
    * @param {() => void} write
    */
   afterBeginnings(write) {
-    if (this.#beginnings.size) this.#heldBack.push(write);
-    else write();
+    if (!this.#beginnings.size && !this.#heldBack) return write();
+    const sent = Promise.all([this.#heldBack, atMost(this.timeoutMs / 2, Promise.all(this.#beginnings))]).then(() => {
+      if (this.#heldBack === sent) this.#heldBack = undefined;
+      write();
+    });
+    this.#heldBack = sent;
   }
 
   /**

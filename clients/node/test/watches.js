@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { listen, logged, sidecar, startProxy, synod, until } from "./fixture.js";
 
 test("a watch and an observer outlast an outage, and report it", async (t) => {
@@ -140,6 +141,17 @@ test("the changes of bound keys do not overtake the beginning of changes", async
   assert.equal(keys.sort().join(""), "abcde");
 });
 
+test("changes that cannot begin do not keep a released key", async (t) => {
+  const proxy = await startProxy(t);
+  const client = proxy.client({ timeoutMs: 4000 });
+  const key = await client.bind("kept", "");
+  proxy.down = true; // only for new connections
+  client.changes("kept");
+  await key.release();
+  await until(async () => !(await synod.get("kept")));
+  await client.close();
+});
+
 test("a write fails if changes have not begun by its timeout", async (t) => {
   const proxy = await startProxy(t);
   const client = proxy.client({ timeoutMs: 300 });
@@ -159,7 +171,7 @@ test("a cache is not current after its process was blocked", async () => {
 });
 
 test("a cache is not current while it reads old messages", async (t) => {
-  let clockMillis = 1000;
+  let clockMillis = 2 ** 50;
   let send;
   const { endpoint } = await listen(t, (socket) => socket.on("error", () => {}).once("data", () => {
     socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: synod-watches\r\n\r\n");
@@ -170,8 +182,17 @@ test("a cache is not current while it reads old messages", async (t) => {
   }));
   await using cache = await sidecar.client({ endpoint }).cache("");
   const isCurrentAfter = (ms) => (send({ bookmark: { clockMillis: `${(clockMillis += ms)}` } }), cache.isCurrent);
+  await until(() => (send({ changes: { events: [] } }), !cache.isCurrent));
+  isCurrentAfter(0); // the first bookmark is late
+  send({ changes: { events: [{ put: { key: "k", value: "", modRevision: "1", boundSessionId: "0" } }] } });
+  await until(() => cache.get("k"));
+  assert.equal(cache.isCurrent, false);
+  await until(async () => {
+    const beganMs = performance.now();
+    await sleep(200); // the interval of the bookmarks
+    return isCurrentAfter(Math.round(performance.now() - beganMs));
+  });
   await until(() => !isCurrentAfter(1));
-  await until(() => isCurrentAfter(1000));
 });
 
 test("pauses of a busy process do not extend the wait for a server that has left", async () => {

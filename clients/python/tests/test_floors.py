@@ -10,9 +10,9 @@ PACKAGE = synod_client.__name__
 
 # The lowest floor comes first.
 FLOORS = {
-    "errors and time": "_errors _waiting _guarantee _pulse _turns",
+    "errors and time": "_errors _waiting _guarantee _lag _pulse _turns",
     "the connection": "_startup _sidecar _arguments",
-    "the session": "_claim _threads _stream _stuck _retirement _session",
+    "the session": "_claim _threads _stream _stuck _retirement _session _process",
     "holds and calls": "_hold _decorator _work _calls _shared_watches _watch _snapshot _candidate _fences _transaction",
     "features": "_job _view _membership _locator _group _bound_key _cache _registration _update",
     "the client": "_values _writes _client __init__ pytest_plugin",

@@ -1,6 +1,7 @@
 import asyncio
 import json
 import socket
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -101,9 +102,25 @@ def test_the_changes_of_bound_keys_do_not_overtake_the_beginning_of_changes():
         assert asyncio.run(changed_keys(client)) == ["bound/a", "bound/b", "bound/c"]
 
 
+def test_a_watch_that_cannot_begin_does_not_keep_a_released_key(synod):
+    proxy = Proxy()
+
+    async def release(client):
+        key = client.bind("kept").acquire()
+        proxy.down = True  # only for new connections
+        changes = client.changes_async("kept")
+        key.release()
+        until(lambda: synod.get("kept") is None)
+        await changes.aclose()
+
+    with Client(proxy.endpoint, timeout=4) as client:
+        asyncio.run(release(client))
+
+
 def test_a_cache_is_not_current_while_it_reads_old_messages():
     with socket.create_server(("127.0.0.1", 0)) as listener, Client(f"127.0.0.1:{listener.getsockname()[1]}") as client:
-        cache, clock = client.cache("", initial={}), [1000]
+        listener.settimeout(PATIENCE)
+        cache, clock = client.cache("", initial={}), [1 << 50]
         with listener.accept()[0] as connection, connection.makefile("rb") as lines:
             while lines.readline().strip():
                 pass
@@ -118,10 +135,20 @@ def test_a_cache_is_not_current_while_it_reads_old_messages():
                 send(bookmark={"clockMillis": str(clock[0])})
                 return cache.is_current
 
+            def is_current_in_real_time():
+                began = time.monotonic()
+                time.sleep(0.2)  # the interval of the bookmarks
+                return is_current_after(round(1000 * (time.monotonic() - began)))
+
             send(snapshot={"values": [], "more": False})
-            until(lambda: is_current_after(1))
+            cache.wait_for(0)
+            until(lambda: send(changes={"events": []}) or not cache.is_current)
+            is_current_after(0)  # the first bookmark is late
+            send(changes={"events": [{"put": {"key": "k", "value": "", "modRevision": "1", "boundSessionId": "0"}}]})
+            until(lambda: cache.get("k"))
+            assert not cache.is_current
+            until(is_current_in_real_time)
             until(lambda: not is_current_after(1))
-            until(lambda: is_current_after(1000))
 
 
 @pytest.mark.usefixtures("synod")

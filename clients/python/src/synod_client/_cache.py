@@ -12,6 +12,7 @@ from typing import NamedTuple
 from ._arguments import ABSENT, checked_bytes, checked_key, checked_number, is_under, require, require_function
 from ._calls import Caller, Calls, run_blocking
 from ._errors import ProcessBound, SynodError, Unavailable, closed, log
+from ._lag import Lag
 from ._sidecar import Message
 from ._snapshot import Snapshot
 from ._waiting import Changes, now, start_thread
@@ -54,8 +55,7 @@ class Cache(ProcessBound):
         self._awaits_bound_keys = False
         self._grace_until, self._bound_before = -math.inf, 0
         self._follows = False
-        self._listed = self._marked = -math.inf  # when the last list was asked for, and the last bookmark was sent
-        self._clock = math.inf  # of the member, in that bookmark
+        self._lag = Lag()
         self._error: SynodError | None = None
         self._is_answered = False  # it has the first values, or the watch was refused
 
@@ -70,7 +70,7 @@ class Cache(ProcessBound):
     @property
     def is_current(self) -> bool:
         """Whether it follows the cluster, and is at most 5 s behind. Otherwise it keeps its last values."""
-        return self._follows and now() - max(self._listed, self._marked) < _CURRENT_SECONDS and not self._why_over()
+        return self._follows and self._lag.seconds() < _CURRENT_SECONDS and not self._why_over()
 
     def get(self, key: str) -> Value | None:
         """Returns the value of a key under the prefix, or None. To read several keys of one revision, use `values`."""
@@ -224,7 +224,8 @@ class Cache(ProcessBound):
                 if page["more"]:
                     yield []
                     continue
-                values, listed, self._listed = Snapshot(listed), [], asked
+                values, listed = Snapshot(listed), []
+                self._lag.listed(asked)
                 if self._values is not None and self._revision >= 0 and values == self._values:
                     values = self._values  # the outage has changed nothing
             elif events := message.get("changes", {}).get("events"):
@@ -232,13 +233,8 @@ class Cache(ProcessBound):
                     change((each.get("put") or each["deletion"])["key"], each.get("put")) for each in events
                 )
             elif "bookmark" in message:
-                self._mark(int(message["bookmark"].get("clockMillis", 0)) / 1000)
+                self._lag.mark(int(message["bookmark"].get("clockMillis", 0)) / 1000)
             yield [_State(values, int(message["revision"]), len(bound))]
-
-    def _mark(self, clock: float) -> None:
-        """A bookmark may have waited in a buffer, so only the time that has passed at the member counts."""
-        passed, self._clock = clock - self._clock, clock
-        self._marked = min(now(), max(self._marked + passed, self._listed)) if passed > 0 else now()
 
     def _show(self, state: _State) -> None:
         """The outage that has cut this client off may also have ended the sessions of live servers."""

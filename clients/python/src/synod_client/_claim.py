@@ -67,6 +67,7 @@ class Claim:
         self.guarantee: Guarantee | None = None
         self.refusal: SynodError | None = None
         self.asked = False  # in any session
+        self.held_until = math.inf  # the end of its wait for a new watch
         self.reported = self.reported_busy = self.watched = False
         self.dropped = False  # the drop was sent, or the cluster has taken the grant away
         self.moving = False  # the work of a shard must end, but its hold stays valid

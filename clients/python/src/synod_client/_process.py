@@ -2,13 +2,8 @@
 
 import atexit
 import os
-import weakref
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from ._session import Session
-
-sessions: weakref.WeakSet[Session] = weakref.WeakSet()
+from ._session import sessions
 
 
 def end_all_work() -> None:

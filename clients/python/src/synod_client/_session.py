@@ -11,6 +11,7 @@ import math
 import os
 import threading
 import time
+import weakref
 from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -19,7 +20,6 @@ from typing import Any
 
 from ._claim import Claim, KeptKey, may_wait_for
 from ._errors import BUSY, LockLost, SynodError, closed, from_sidecar, is_temporary, log, timed_out
-from ._process import sessions
 from ._retirement import Retirement
 from ._sidecar import CALLS_MAX, RETRY_SECONDS, SILENCE_SECONDS, Message, Sidecar
 from ._startup import PAUSE_SECONDS
@@ -292,7 +292,7 @@ class Session:
     def _send(self, claim: Claim) -> bool:
         """Sends the message that is due for a claim, if any. It changes no other claim, since it may be interrupted."""
         stream = self._stream
-        if claim.is_key and self.sidecar.beginnings:
+        if claim.is_key and self._awaits_watch(claim):
             return False
         if claim.is_job and not claim.granted and self._signalled.has_freed_run(claim.name):
             claim.end(SynodError("Its previous run has lost its lock, but still works in this process.", "JOB_NOT_DUE"))
@@ -336,6 +336,16 @@ class Session:
         stream.add(claim)
         stream.send({"hold": request})
         return not stream.unsent
+
+    def _awaits_watch(self, claim: Claim) -> bool:
+        """A new watch must not miss the change of a key. But a release must be sent before its caller gives up."""
+        if self.sidecar.beginnings and not self.closed:
+            claim.held_until = min(claim.held_until, now() + self.sidecar.timeout / 2)
+            if now() < claim.held_until:
+                self._next_sweep = min(self._next_sweep, claim.held_until)
+                return True
+        claim.held_until = math.inf
+        return False
 
     # For the thread of the session. Under gevent it survives a fork, so it calls inherited() after each wait.
 
@@ -519,7 +529,7 @@ class Session:
             # Closing the session would discard the outcome of a job, also that it has not started.
             # A group can be joined again only after the end of the previous place.
             is_confirmed = claim.granted or claim.kind in ("group", "registration")
-            if not claim.freed and (claim.is_job or (is_confirmed and not self.closed)):
+            if not claim.freed and (claim.is_job or ((is_confirmed or not claim.dropped) and not self.closed)):
                 return
             stream.remove(claim.id)
         self._claims.pop(claim, None)
@@ -579,3 +589,6 @@ def _until_finished(claim: Claim, deadline: float) -> float:
 
 def _until_stored(claim: Claim, deadline: float) -> float:
     return 0 if claim.freed or not claim.id or claim.inherited() else deadline - now()
+
+
+sessions: weakref.WeakSet[Session] = weakref.WeakSet()

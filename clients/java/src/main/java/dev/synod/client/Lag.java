@@ -2,42 +2,51 @@ package dev.synod.client;
 
 import java.util.concurrent.TimeUnit;
 
-/**
- * How far a listener is behind the cluster. A bookmark may have waited in a buffer, so only the time that has
- * passed at the member counts. Thread-safe.
- */
+/** How far a cache is behind the cluster. docs/internals/clients.md explains the rules. Thread-safe. */
 final class Lag {
+    /** A longer step between two bookmarks is the change to another clock. */
+    private static final long STEP_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
+
     private final Time time;
-    /** When the last list was asked for. */
-    private long listedNanos;
-    /** When the last bookmark was sent, by the clock of this process. */
-    private long markedNanos;
-    /** The clock of the member in that bookmark. */
-    private long clockMillis = Long.MAX_VALUE;
+    /** The cache has all changes up to this time. */
+    private long completeNanos;
+    /** The clock of the last bookmark. */
+    private long clockMillis;
+    private long arrivedNanos;
+    private boolean isAligned;
 
     Lag(Time time) {
         this.time = time;
-        listedNanos = time.nanos();
-        markedNanos = listedNanos;
     }
 
-    /** The listener has a list that it asked for at this time. */
-    synchronized void listed(long askedNanos) {
-        listedNanos = askedNanos;
-    }
-
-    /** The listener has handled all changes before a bookmark with this clock. */
-    synchronized void mark(long nextClockMillis) {
-        long passedNanos = TimeUnit.MILLISECONDS.toNanos(nextClockMillis - clockMillis);
-        long nowNanos = time.nanos();
-        long lagNanos = passedNanos > 0 ? nowNanos - markedNanos - passedNanos : 0;
-        markedNanos = nowNanos - Math.clamp(lagNanos, 0, nowNanos - listedNanos);
-        clockMillis = nextClockMillis;
-    }
-
-    /** The time since the listener was last known to have all changes. */
     synchronized long nanos() {
+        return time.nanos() - completeNanos;
+    }
+
+    synchronized void listed(long askedNanos) {
+        completeNanos = askedNanos;
+        restart();
+    }
+
+    /** A new stream has begun. The clock of a paused machine may have stood still since the last one. */
+    synchronized void restart() {
+        clockMillis = 0;
+    }
+
+    /** A bookmark may have waited in a buffer, so only the time that has passed at the member counts. */
+    synchronized void mark(long nextClockMillis) {
         long nowNanos = time.nanos();
-        return Math.min(nowNanos - markedNanos, nowNanos - listedNanos);
+        long passedNanos = TimeUnit.MILLISECONDS.toNanos(nextClockMillis - clockMillis);
+        long waitedNanos = nowNanos - arrivedNanos;
+        clockMillis = nextClockMillis;
+        arrivedNanos = nowNanos;
+        if (passedNanos <= 0 || passedNanos >= STEP_NANOS_MAX) {
+            isAligned = false;
+        } else if (!isAligned && Math.abs(waitedNanos - passedNanos) < passedNanos / 5) {
+            isAligned = true;
+            completeNanos = nowNanos;
+        } else {
+            completeNanos += Math.min(passedNanos, nowNanos - completeNanos);
+        }
     }
 }

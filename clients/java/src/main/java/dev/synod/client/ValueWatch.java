@@ -186,6 +186,7 @@ final class ValueWatch implements Watch {
         @Override
         public void broken(CoordinationException failure) {
             hasBroken = true; // the next stream begins at the first revision that was not reported
+            queue.add(lag::restart);
         }
 
         @Override

@@ -432,18 +432,19 @@ class WatchTest {
         try (Coordination busy = sidecar.client().withoutSession().time(stopped).connect()) {
             Cache cache = busy.values().cache("a/");
             StreamObserver<WatchValuesResponse> watch = stream();
-            for (int revision = 1; revision <= 4; revision++) {
-                stopped.pauseProcess(TimeUnit.SECONDS.toNanos(2));
-                watch.onNext(bookmark(revision - 1, 1_000 + revision));
-                String key = "a/" + revision;
+            record Step(int seconds, long clockMillis, boolean isCurrent) {}
+            long revision = 0;
+            for (Step step : List.of(new Step(3, 0, true), new Step(3, 100, false), // late from the start
+                    new Step(1, 1_100, true), // at the pace of the member
+                    new Step(3, 1_200, true), new Step(3, 1_300, false), // falls behind
+                    new Step(1, 2_300, false), // keeps its distance
+                    new Step(0, 8_000, true))) {
+                stopped.pauseProcess(TimeUnit.SECONDS.toNanos(step.seconds()));
+                watch.onNext(bookmark(revision, (1L << 50) + step.clockMillis()));
+                String key = "a/" + ++revision;
                 watch.onNext(changes(revision, put(key, revision)));
-                await().until(() -> cache.get(key).isPresent());
+                await().until(() -> cache.get(key).isPresent() && cache.isCurrent() == step.isCurrent());
             }
-            assertThat(cache.isCurrent()).isFalse();
-
-            watch.onNext(bookmark(4, 7_000));
-
-            await().until(cache::isCurrent);
         }
     }
 

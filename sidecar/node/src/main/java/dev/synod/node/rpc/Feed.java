@@ -110,7 +110,7 @@ public final class Feed<T> {
 
     /**
      * Sends a message without new data. It also waits behind changes, so that a busy stream has bookmarks. It
-     * is left out if it would be the only reason to keep memory, or to end the stream.
+     * is left out if it would wait alone or behind another one, or exceed the limits of the stream.
      */
     public void addBookmark(T message, long revision) {
         if (waiting.isEmpty()
