@@ -269,7 +269,7 @@ final class Admission {
             return null;
         }
         if (growth.kind() == Growth.Kind.CHECKED_BY_STORE && growth.namespaces().isEmpty()) {
-            // A few nodes pass as locks do, because the locks of ZooKeeper's clients are nodes.
+            // A little data passes as locks do, because the clients of a store keep their locks in it.
             return state.storeMemoryBytesOf("") > memoryMax / TEAM_PART
                     && endangersTeams(Admission::forValues, growth, commandBytes)
                             ? keptForTeams("outside /teams")
