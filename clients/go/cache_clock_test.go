@@ -24,6 +24,7 @@ func TestACacheIsNotCurrentWhileItReadsOldMessages(t *testing.T) {
 			{1, first + 8000, false}, // keeps its distance
 			{0, first + 15000, true}, // has caught up
 			{6, second, false}, {1, second + 1000, true},
+			{6, 0, true}, // without a clock
 		} {
 			time.Sleep(step.seconds * time.Second)
 			k.lag.mark(step.clockMillis)

@@ -19,6 +19,8 @@ func (l *lag) mark(clockMillis int64) {
 	passed, waited := time.Duration(step)*time.Millisecond, now.Sub(l.arrived)
 	l.clockMillis, l.arrived = clockMillis, now
 	switch {
+	case clockMillis == 0: // the previous release, to which a cluster can return
+		l.complete = now
 	case step <= 0 || step >= stepMillisMax:
 		l.aligned = false
 	case !l.aligned && (waited-passed).Abs() < passed/5:

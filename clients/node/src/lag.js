@@ -26,7 +26,9 @@ export class Lag {
     const now = performance.now();
     const [passedMs, waitedMs] = [clockMs - this.#last.clockMs, now - this.#last.arrivedMs];
     this.#last = { clockMs, arrivedMs: now };
-    if (!(passedMs > 0 && passedMs < STEP_MS_MAX)) {
+    if (!clockMs) {
+      this.#completeMs = now; // the previous release, to which a cluster can return
+    } else if (!(passedMs > 0 && passedMs < STEP_MS_MAX)) {
       this.#isAligned = false;
     } else if (!this.#isAligned && Math.abs(waitedMs - passedMs) < passedMs / 5) {
       this.#isAligned = true;

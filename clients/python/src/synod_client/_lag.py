@@ -24,7 +24,9 @@ class Lag:
         """A bookmark may have waited in a buffer, so only the time that has passed at the member counts."""
         passed, waited = clock - self._clock, now() - self._arrived
         self._clock, self._arrived = clock, now()
-        if not 0 < passed < _STEP_SECONDS_MAX:
+        if not clock:  # the previous release, to which a cluster can return
+            self._complete = now()
+        elif not 0 < passed < _STEP_SECONDS_MAX:
             self._is_aligned = False
         elif not self._is_aligned and abs(waited - passed) < passed / 5:
             self._is_aligned, self._complete = True, now()

@@ -40,7 +40,9 @@ final class Lag {
         long waitedNanos = nowNanos - arrivedNanos;
         clockMillis = nextClockMillis;
         arrivedNanos = nowNanos;
-        if (passedNanos <= 0 || passedNanos >= STEP_NANOS_MAX) {
+        if (nextClockMillis == 0) { // the previous release, to which a cluster can return
+            completeNanos = nowNanos;
+        } else if (passedNanos <= 0 || passedNanos >= STEP_NANOS_MAX) {
             isAligned = false;
         } else if (!isAligned && Math.abs(waitedNanos - passedNanos) < passedNanos / 5) {
             isAligned = true;
