@@ -430,6 +430,10 @@ final class GroupTest {
 
         JsonObject line = client.next();
         while (!line.has("warning")) {
+            if (line.has("granted")) { // a client that stops asking for shards gets another warning
+                int id = line.getAsJsonObject("granted").get("id").getAsInt();
+                client.hold(id + 4, "'shardOf':'%s%s'".formatted(name, (id - 1) % 4 + 1));
+            }
             line = client.next();
         }
 
