@@ -32,7 +32,9 @@ public final class GuardedChild {
     private static final long RARE_POLL_MILLIS = 500;
     private static final Duration TERM_BEFORE_MAX = Duration.ofSeconds(2);
     private static final Duration KILL_BEFORE_MAX = Duration.ofMillis(300);
-    private static final Duration NOTICE_AFTER = Duration.ofSeconds(1);
+    /** A process that reads the output of the command, such as tee, ends a moment after it. */
+    private static final Duration LEFTOVERS_TERM_AFTER = Duration.ofSeconds(1);
+    private static final Duration LEFTOVERS_KILL_AFTER = Duration.ofSeconds(10);
 
     /** The exit status after a signal is this plus its number. */
     private static final int SIGNALLED = 128;
@@ -105,7 +107,7 @@ public final class GuardedChild {
 
     /**
      * Chooses whether the processes that the command has started continue unguarded if it ends without a
-     * signal. By default, they are waited for. Call this before {@link #run}.
+     * signal. By default, they are ended. Call this before {@link #run}.
      */
     public GuardedChild allowingDaemons(boolean allowed) {
         allowsDaemons = allowed;
@@ -202,20 +204,26 @@ public final class GuardedChild {
         return started;
     }
 
-    /** Waits for processes that the command left in the background, because they also need the guarantee. */
+    /**
+     * Waits for processes that the command left in the background, because they also need the guarantee. If
+     * the command has ended by itself, nothing else would end them, so this does, as a container would.
+     */
     private void awaitOthers(ProcessFamily family, ReleaseOnExit exit) throws InterruptedException {
         long since = System.nanoTime();
-        boolean notified = false;
+        OptionalLong askedNanos = OptionalLong.empty();
         List<ProcessHandle> others = family.running();
         while (!others.isEmpty()) {
             checkGuarantee();
-            if (!notified && !isStopped() && !exit.isAsked()
-                    && System.nanoTime() - since > NOTICE_AFTER.toNanos()) {
-                notified = true;
+            if (askedNanos.isEmpty() && !isStopped() && !exit.isAsked()
+                    && System.nanoTime() - since > LEFTOVERS_TERM_AFTER.toNanos()) {
+                askedNanos = OptionalLong.of(System.nanoTime());
                 notices.accept("""
-                        the command has ended; waiting for what it started: %s; to start a daemon on \
-                        purpose, use --allow-daemons"""
-                        .formatted(names(others)));
+                        the command has ended, so what it started is asked to end too: %s; to start a daemon \
+                        on purpose, use --allow-daemons""".formatted(names(others)));
+                exit.stop(family, false);
+            } else if (askedNanos.isPresent()
+                    && System.nanoTime() - askedNanos.getAsLong() > LEFTOVERS_KILL_AFTER.toNanos()) {
+                exit.stop(family, true);
             }
             Thread.sleep(POLL_MILLIS);
             others = family.running();

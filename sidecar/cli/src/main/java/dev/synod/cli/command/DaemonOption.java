@@ -7,7 +7,7 @@ public final class DaemonOption {
     // spotless:off
     @Option(names = "--allow-daemons",
             description = """
-                    If the command ends without a signal, do not wait for the processes that it has started. \
+                    If the command ends without a signal, do not end the processes that it has started. \
                     They then continue without any protection.""")
     private boolean allowed;
     // spotless:on

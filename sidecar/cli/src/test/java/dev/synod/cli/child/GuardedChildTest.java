@@ -227,11 +227,11 @@ final class GuardedChildTest {
     /** Its parents have ended long before the search, so only the inherited variable leads to it. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void backgroundProcessesAreWaitedForAndStoppedWithTheGuarantee() throws Exception {
-        assertThat(run("(sleep 0.3; touch finished) & exit 7", GuardedChildTest::forEver))
-                .hasValue(7);
+    void backgroundProcessesMayCleanUpAndAreStoppedWithTheGuarantee() throws Exception {
+        assertThat(run("(trap 'sleep 0.3; touch finished; exit' TERM; touch ready; sleep 600 & wait) &"
+                + " until [ -e ready ]; do sleep 0.02; done; exit 7", GuardedChildTest::forEver)).hasValue(7);
         assertThat(folder.resolve("finished")).exists();
-        OptionalInt status = run("(sh -c 'echo $$ > pid; touch up; exec sleep 600' &) ; exit 0",
+        OptionalInt status = run("trap '' TERM; (sh -c 'echo $$ > pid; touch up; exec sleep 600' &) ; exit 0",
                 new Ending(there("up"), true));
         assertThat(status).isEmpty();
         assertEnded("pid");
@@ -239,17 +239,18 @@ final class GuardedChildTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void theUserIsNotifiedAboutProcessesThatAreWaitedFor() throws Exception {
-        run("sleep 600 & echo $! > pid", new Ending(() -> !notices.isEmpty(), true));
-        assertThat(notices).singleElement().asString()
-                .contains("process " + Files.readString(folder.resolve("pid")).strip());
+    void aLeftoverThatIgnoresTermIsKilledAndTheStatusIsThatOfTheCommand() throws Exception {
+        assertThat(run("trap '' TERM; sleep 600 & echo $! > pid; exit 3", GuardedChildTest::forEver))
+                .hasValue(3);
+        assertThat(notices).singleElement().asString().contains("process " + pid("pid"));
+        assertEnded("pid");
     }
 
     /** Its shell has ended, and it has no terminal or process group in common with the command. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
     void aWorkerWithItsOwnSessionIsStoppedWithTheGuarantee() throws Exception {
-        OptionalInt status = run("setsid sh -c 'echo $$ > pid; touch up; exec sleep 600' &",
+        OptionalInt status = run("trap '' TERM; setsid sh -c 'echo $$ > pid; touch up; exec sleep 600' &",
                 new Ending(there("up"), true));
         assertThat(status).isEmpty();
         assertEnded("pid");
@@ -259,9 +260,9 @@ final class GuardedChildTest {
     @ValueSource(strings = {"env -i " + SLEEPER, "env -u SYNOD_COMMAND_ID setsid " + SLEEPER, TITLED,
         "env -i PATH=/usr/bin:/bin " + TITLED})
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void aWorkerIsWaitedForWhateverItsEnvironmentAndTitle(String worker) throws Exception {
-        assertThat(run(worker + IN_BACKGROUND, new Ending(() -> !notices.isEmpty(), true))).isEmpty();
-        assertThat(notices).singleElement().asString().contains("waiting for", "process " + pid("pid"));
+    void aLeftoverIsEndedWhateverItsEnvironmentAndTitle(String worker) throws Exception {
+        assertThat(run(worker + IN_BACKGROUND, GuardedChildTest::forEver)).hasValue(0);
+        assertThat(notices).singleElement().asString().contains("asked to end", "process " + pid("pid"));
         assertEnded("pid");
     }
 
@@ -274,11 +275,11 @@ final class GuardedChildTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = NO_ORPHANS)
-    void anAllowedDaemonIsWaitedForIfItsCommandWasKilled() throws Exception {
-        OptionalInt status = child(TITLED + IN_BACKGROUND + "; kill -KILL $$",
-                new Ending(() -> !notices.isEmpty(), true)).allowingDaemons(true).run(exit);
-        assertThat(status).isEmpty();
-        assertThat(notices).singleElement().asString().contains("waiting for", "process " + pid("pid"));
+    void anAllowedDaemonIsEndedIfItsCommandWasKilled() throws Exception {
+        OptionalInt status = child(TITLED + IN_BACKGROUND + "; kill -KILL $$", GuardedChildTest::forEver)
+                .allowingDaemons(true).run(exit);
+        assertThat(status).hasValue(137);
+        assertThat(notices).singleElement().asString().contains("asked to end", "process " + pid("pid"));
         assertEnded("pid");
     }
 

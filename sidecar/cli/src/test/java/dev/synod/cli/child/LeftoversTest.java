@@ -115,14 +115,14 @@ final class LeftoversTest {
     }
 
     @Test
-    void anAdoptedWorkerWithoutAnyMarkIsWaitedForAndStopped() throws Exception {
-        Process guard = start(Guard.class, "bash", "-c", STRAY);
+    void anAdoptedWorkerWithoutAnyMarkEndsAfterItsCommand() throws Exception {
+        Process guard = start(Guard.class, "bash", "-c", STRAY + "; until [ -e end ]; do sleep 0.02; done");
         ProcessHandle worker = awaitWorker();
-        assertThat(guard.inputReader().lines().filter(line -> line.contains("waiting for")).findFirst())
+
+        Files.createFile(folder.resolve("end"));
+
+        assertThat(guard.inputReader().lines().filter(line -> line.contains("asked to end")).findFirst())
                 .get().asString().contains("process " + worker.pid());
-
-        Files.createFile(folder.resolve("lost"));
-
         guard.waitFor();
         assertThat(ProcessFiles.isRunning(worker)).isFalse();
     }
