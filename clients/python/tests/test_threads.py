@@ -81,6 +81,24 @@ def test_a_lock_stays_until_the_thread_of_its_cancelled_block_returns(synod, cli
     asyncio.run(main())
 
 
+@pytest.mark.parametrize("wait", [lambda future: future, asyncio.gather, lambda future: asyncio.wait_for(future, LONG)])
+def test_a_lock_stays_for_a_plain_executor_if_the_client_cancels_its_block(synod, client, wait):
+    work = Work()
+
+    async def block():
+        async with client.lock("a"):
+            await wait(asyncio.get_running_loop().run_in_executor(None, work))
+
+    async def main():
+        task = await work.start(block())
+        client.close()
+        with pytest.raises(LockLost):
+            await task
+        work.assert_keeps(synod, lambda: holders(synod, "a"))
+
+    asyncio.run(main())
+
+
 def test_a_plain_with_keeps_its_lock_after_a_timeout(client):
     work = Work()
 
@@ -171,12 +189,15 @@ def test_a_stopped_job_runs_again_only_when_its_thread_has_returned(client):
     asyncio.run(main())
 
 
-def test_a_shard_that_moves_stays_held_for_its_thread(client):
+@pytest.mark.parametrize(
+    "call", [asyncio.to_thread, lambda work: asyncio.get_running_loop().run_in_executor(None, work)]
+)
+def test_a_shard_that_moves_stays_held_for_its_thread(client, call):
     work, shards, group = Work(), [], client.group("orders", shards=1)
 
     async def consume(shard):
         shards.append(shard)
-        await asyncio.to_thread(work)
+        await call(work)
 
     async def main():
         task = await work.start(group.run_async(consume))

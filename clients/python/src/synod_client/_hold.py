@@ -246,8 +246,10 @@ class Hold(ProcessBound):
 
     def _cancel_task(self) -> None:
         cause = "loss" if not self.held else "move" if self._claim.moving else ""
-        if self._task and cause and cause not in self._cancellations and self._claim.running and self._task.cancel():
-            self._cancellations.add(cause)
+        if self._task and cause and cause not in self._cancellations and self._claim.running:
+            self._keep_for_threads()  # first, because some cannot be found after the cancellation
+            if self._task.cancel():
+                self._cancellations.add(cause)
 
     def _block(self, task: object) -> Block:
         thread = threading.get_ident()

@@ -1,9 +1,10 @@
-"""Finds the functions of `asyncio.to_thread` that still run. A cancellation ends the `await`, but not its thread.
+"""Finds the functions of executors that still run. A cancellation ends the `await`, but not its thread.
 
 Python has no call for this question, so this module reads the private work items of ThreadPoolExecutor from the stacks
 of all threads. The context alone would not do: tracebacks and timers keep it after the function has returned.
 """
 
+import asyncio
 import inspect
 import sys
 import threading
@@ -26,21 +27,35 @@ def threads_of(claim: Claim) -> Iterator[tuple[Future[object], tuple[Claim, ...]
         if frame.f_code.co_name == "run" and frame.f_globals.get("__name__") == "concurrent.futures.thread":
             item = frame.f_locals.get("self")
             function = getattr(item, "task", [None])[0]
-            if isinstance(future := getattr(item, "future", None), Future) and claim in (blocks := _blocks(function)):
-                yield future, blocks
+            if isinstance(future := getattr(item, "future", None), Future):
+                blocks = _blocks(function) or _awaiting_blocks(future)
+                if claim in blocks:
+                    yield future, blocks
 
 
 def _blocks(function: object) -> tuple[Claim, ...]:
     """`to_thread` submits `partial(context.run, ...)`. Libraries for tracing wrap that in a closure."""
-    functions = [function]
-    for cell in getattr(function, "__closure__", None) or ():
-        with suppress(ValueError):  # the cell is empty
-            functions.append(cell.cell_contents)
-    for each in functions:
+    for each in (function, *_enclosed(function)):
         method = each.func if isinstance(each, partial) else each
         if isinstance(method, BuiltinMethodType) and isinstance(context := method.__self__, Context):
             return context.get(entered, ())
     return ()
+
+
+def _awaiting_blocks(future: Future[object]) -> tuple[Claim, ...]:
+    """A plain `run_in_executor` leaves its context only in the callbacks of its own future, until that is cancelled."""
+    for callback in list(getattr(future, "_done_callbacks", ())):
+        for awaited in filter(asyncio.isfuture, _enclosed(callback)):
+            for _, context in list(getattr(awaited, "_callbacks", None) or ()):
+                if blocks := context.get(entered, ()):
+                    return tuple(blocks)
+    return ()
+
+
+def _enclosed(function: object) -> Iterator[object]:
+    for cell in getattr(function, "__closure__", None) or ():
+        with suppress(ValueError):  # the cell is empty
+            yield cell.cell_contents
 
 
 def _all_frames() -> Iterator[FrameType]:
