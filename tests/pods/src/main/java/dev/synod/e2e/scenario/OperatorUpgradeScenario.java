@@ -170,6 +170,8 @@ final class OperatorUpgradeScenario extends InstalledScenario {
                 .scriptsUnder("## A held upgrade").getFirst();
 
         List.of("billing", "shipping").forEach(team -> type("set -e\n" + keep.replace("billing", team)));
+        Waiting.until("a hold that no longer names the teams", PATIENCE,
+                () -> !cluster.why("Ready").contains("no Synod namespace"), () -> cluster.why("Ready"));
         awaitCondition("Ready", "UpgradeHeld", "because keys, locks and elections are open");
         assertThat(cluster.status().separateTeams())
                 .isEqualTo(Map.of("billing", "default", "shipping", "default"));
