@@ -299,7 +299,7 @@ class WatchTest extends ScriptedWatches {
         watch.close();
 
         await().until(() -> sidecar.watch.cancelled().size() == 1);
-        assertThat(watch.ended()).succeedsWithin(java.time.Duration.ofSeconds(20));
+        assertThat(watch.ended()).succeedsWithin(Duration.ofSeconds(20));
         assertThat(seen).isEmpty();
     }
 
