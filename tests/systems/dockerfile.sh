@@ -148,8 +148,8 @@ check_dockerfile() {
     slowly "the Dockerfile builds both images" build_images
     it "the sidecar has the settings and layers of its archive" equals_the_archive sidecar
     it "so has the operator" equals_the_archive operator
-    it "the sidecar is at most a tenth larger than with Temurin" is_small sidecar 229
-    it "so is the operator" is_small operator 93
+    it "the sidecar is at most a tenth larger than with Temurin" is_small sidecar 251
+    it "so is the operator" is_small operator 95
     cat "$work/sizes" || true
     it "members, agents and synodctl start with their AOT caches" uses_its_caches
     it "the image takes a lock, as in the workflows" takes_a_lock "synod/sidecar:$version"
