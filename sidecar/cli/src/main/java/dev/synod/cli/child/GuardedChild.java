@@ -218,8 +218,8 @@ public final class GuardedChild {
                     && System.nanoTime() - since > LEFTOVERS_TERM_AFTER.toNanos()) {
                 askedNanos = OptionalLong.of(System.nanoTime());
                 notices.accept("""
-                        the command has ended, so what it started is asked to end too: %s; to start a daemon \
-                        on purpose, use --allow-daemons""".formatted(names(others)));
+                        the command has ended, so what it started is asked to end too, and killed after \
+                        %s s: %s; %s""".formatted(LEFTOVERS_KILL_AFTER.toSeconds(), names(others), advice()));
                 exit.stop(family, false);
             } else if (askedNanos.isPresent()
                     && System.nanoTime() - askedNanos.getAsLong() > LEFTOVERS_KILL_AFTER.toNanos()) {
@@ -228,6 +228,12 @@ public final class GuardedChild {
             Thread.sleep(POLL_MILLIS);
             others = family.running();
         }
+    }
+
+    private String advice() {
+        return allowsDaemons
+                ? "--allow-daemons does not apply, because a signal has ended the command"
+                : "let the command wait for its work, or use --allow-daemons to start a daemon on purpose";
     }
 
     private static String names(List<ProcessHandle> processes) {

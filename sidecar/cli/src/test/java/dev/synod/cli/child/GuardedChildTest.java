@@ -279,7 +279,7 @@ final class GuardedChildTest {
         OptionalInt status = child(TITLED + IN_BACKGROUND + "; kill -KILL $$", GuardedChildTest::forEver)
                 .allowingDaemons(true).run(exit);
         assertThat(status).hasValue(137);
-        assertThat(notices).singleElement().asString().contains("asked to end", "process " + pid("pid"));
+        assertThat(notices).singleElement().asString().contains("a signal", "process " + pid("pid"));
         assertEnded("pid");
     }
 
