@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.synod.coordination.v1.CheckValuesResponse;
 import dev.synod.coordination.v1.ListValuesResponse;
+import dev.synod.coordination.v1.ValueEvent;
 import dev.synod.coordination.v1.WatchValuesResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -98,18 +99,13 @@ class CacheTest extends ScriptedWatches {
 
     @Test
     void aWaitForARevisionOutlastsTheTimeInWhichACacheKeepsARegistry() throws Exception {
-        var server = put("a/1", 1).toBuilder();
-        server.getPutBuilder().setBoundSessionId(7);
-        sidecar.list.nextAnswer(
-                ListValuesResponse.newBuilder().setRevision(1).addValues(server.getPut()).build());
+        listOneServer();
         var stopped = SkippingTime.stopped();
         try (Coordination impatient =
                 sidecar.client().withoutSession().time(stopped).callTimeout(Duration.ofSeconds(1))
                         .connect()) {
             Cache cache = impatient.values().cache("a/");
-            StreamObserver<WatchValuesResponse> watch = stream();
-            watch.onNext(begun(1));
-            await().until(cache::isCurrent);
+            StreamObserver<WatchValuesResponse> watch = begunStreamOf(cache);
             stopped.pauseProcess(TimeUnit.SECONDS.toNanos(4));
             watch.onNext(changes(2, deletion("a/1", 2)));
             await().until(() -> !cache.isCurrent());
@@ -120,8 +116,7 @@ class CacheTest extends ScriptedWatches {
             sidecar.compare.nextAnswer(CheckValuesResponse.getDefaultInstance());
             stopped.pauseProcess(TimeUnit.SECONDS.toNanos(2));
             await().until(() -> sidecar.compare.requests().size() > 1 || waiting.isDone());
-            server.getPutBuilder().setModRevision(3);
-            watch.onNext(changes(3, server.build()));
+            watch.onNext(changes(3, server(3)));
 
             waiting.get();
             assertThat(cache.get("a/1")).isPresent();
@@ -130,14 +125,11 @@ class CacheTest extends ScriptedWatches {
 
     @Test
     void pausesOfTheProcessDoNotExtendTheWaitForAServer() throws Exception {
-        var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
-        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(1).addValues(server).build());
+        listOneServer();
         var stopped = SkippingTime.stopped();
         try (Coordination busy = sidecar.client().withoutSession().time(stopped).connect()) {
             Cache cache = busy.values().cache("a/");
-            StreamObserver<WatchValuesResponse> watch = stream();
-            watch.onNext(begun(1));
-            await().until(cache::isCurrent);
+            StreamObserver<WatchValuesResponse> watch = begunStreamOf(cache);
 
             stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(2_500));
             watch.onNext(changes(2, deletion("a/1", 2)));
@@ -151,14 +143,11 @@ class CacheTest extends ScriptedWatches {
 
     @Test
     void aShortOutageDoesNotShortenTheWaitForAServer() throws Exception {
-        var server = put("a/1", 1).getPut().toBuilder().setBoundSessionId(7);
-        sidecar.list.nextAnswer(ListValuesResponse.newBuilder().setRevision(1).addValues(server).build());
+        listOneServer();
         var stopped = SkippingTime.stopped();
         try (Coordination client = sidecar.client().withoutSession().time(stopped).connect()) {
             Cache cache = client.values().cache("a/");
-            StreamObserver<WatchValuesResponse> watch = stream();
-            watch.onNext(begun(1));
-            await().until(cache::isCurrent);
+            StreamObserver<WatchValuesResponse> watch = begunStreamOf(cache);
             long revision = 1;
             for (int silenceMillis : new int[] {4_500, 2_000, 1_500}) {
                 stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(silenceMillis));
@@ -206,5 +195,23 @@ class CacheTest extends ScriptedWatches {
 
         assertThatThrownBy(() -> cache.get("a/1")).hasMessageContaining("closed");
         assertThat(cache.isCurrent()).isFalse();
+    }
+
+    private static ValueEvent server(long revision) {
+        var bound = put("a/1", revision).toBuilder();
+        bound.getPutBuilder().setBoundSessionId(7);
+        return bound.build();
+    }
+
+    private void listOneServer() {
+        sidecar.list.nextAnswer(
+                ListValuesResponse.newBuilder().setRevision(1).addValues(server(1).getPut()).build());
+    }
+
+    private StreamObserver<WatchValuesResponse> begunStreamOf(Cache cache) throws InterruptedException {
+        StreamObserver<WatchValuesResponse> watch = stream();
+        watch.onNext(begun(1));
+        await().until(cache::isCurrent);
+        return watch;
     }
 }
