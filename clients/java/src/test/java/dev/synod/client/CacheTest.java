@@ -155,6 +155,8 @@ class CacheTest extends ScriptedWatches {
                 watch.onNext(changes(next, put("a/" + next, next)));
                 await().until(() -> cache.get("a/" + next).isPresent());
             }
+            watch.onNext(bookmark(revision, 0)); // so that only the wait for the server can end isCurrent
+            await().until(cache::isCurrent);
 
             stopped.pauseProcess(TimeUnit.MILLISECONDS.toNanos(700)); // after the end of the shorter wait
             watch.onNext(changes(5, deletion("a/1", 5)));
